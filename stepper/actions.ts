@@ -1,12 +1,12 @@
 /**
- * Performs the actions of a step in XState's way: what acts on the world is handed to the actor's
- * executor, and the context is passed on from one to the next. The frequent ones are done here:
- * `assign`, for which XState works out the whole snapshot, and `emit` and `enqueueActions`, for which
- * it creates a dozen functions each time. All others are left to XState.
+ * Turns actions into functions, which work in XState's way: what acts on the world is handed to the
+ * actor's executor, and the context is passed on from one to the next. The frequent ones are done
+ * here: `assign`, for which XState works out the whole snapshot, and `emit` and `enqueueActions`, for
+ * which it creates a dozen functions each time. All others are left to XState.
  */
 import { type AnyActorScope, assign, type EventObject, emit, enqueueActions } from 'xstate';
-import { type Active, type Reference, type Snapshot, snapshotAfter } from './chart.ts';
-import { Assignment, Emission, requestsOf, type Wanted } from './enqueued-actions.ts';
+import { type Active, type Chart, type Reference, type Snapshot, snapshotAfter } from './chart.ts';
+import { Assignment, Emission, requestsOf } from './enqueued-actions.ts';
 import { guardOf } from './guard.ts';
 
 /** An action of XState's, which knows how to carry itself out. */
@@ -23,7 +23,7 @@ interface Builtin {
   readonly execute?: (scope: AnyActorScope, params: unknown) => void;
   readonly assignment?: unknown;
   readonly event?: unknown;
-  readonly collect?: (given: object, params: unknown) => void;
+  readonly collect?: Computed;
 }
 
 const resolverOf = (action: unknown) => (action as Builtin).resolve;
@@ -31,129 +31,112 @@ const resolveAssign = resolverOf(assign({}));
 const resolveEmit = resolverOf(emit({ type: '' }));
 const resolveEnqueued = resolverOf(enqueueActions(() => {}));
 
-/** The circumstances of a step. */
+/** A step that is under way. */
 export interface Step {
   readonly scope: AnyActorScope;
-  readonly event: EventObject;
   /** Events that the machine raises, to be handled within the step. */
   readonly raised: EventObject[];
+  event: EventObject;
+  snapshot: Snapshot;
+  active: Active;
 }
 
+/** Replaces the step's snapshot by the one after the action, in the same state. */
+export type Action = (step: Step, params?: unknown) => void;
+
 type Computed = (given: object, params: unknown) => unknown;
+type Fields = Record<string, unknown>;
 
-const noSpawn = () => {
-  throw new Error('a compiled machine cannot spawn actors');
+/** The function of an action, which a machine gives inline or by name. */
+export const actionOf = (chart: Chart, action: Reference): Action => {
+  if (typeof action === 'function') return performerOf(chart, action.name || '(anonymous)', action);
+  const { type, params } = typeof action === 'string' ? { type: action } : action;
+  const perform = performerOf(chart, type, chart.implementations.actions[type]);
+  if (params === undefined) return perform;
+  if (typeof params !== 'function') return (step) => perform(step, params);
+  return (step) => perform(step, params({ context: step.snapshot.context, event: step.event }));
 };
 
-/** Whether an assignment says the values themselves, as most within `enqueueActions` do. */
-const isComputed = (assignment: object): boolean => {
-  for (const key in assignment) {
-    if (typeof (assignment as Record<string, unknown>)[key] === 'function') return false;
+const performerOf = (chart: Chart, type: string, exec: unknown): Action => {
+  const builtin = exec as Builtin | undefined;
+  if (!builtin?.resolve) {
+    return (step, params) =>
+      step.scope.actionExecutor({ type, info: infoOf(step), params, exec } as never);
   }
-  return true;
+  const { resolve, assignment, event, collect } = builtin;
+  if (resolve === resolveAssign) return (step, params) => assignIn(step, assignment, params);
+  if (resolve === resolveEmit) return (step, params) => emitIn(step, event, params);
+  return resolve === resolveEnqueued && collect
+    ? enqueuing(chart, collect)
+    : byXState(chart, builtin);
 };
 
-const isEmpty = (changes: object): boolean => {
-  for (const _ in changes) return false;
-  return true;
-};
-
-/** The context after an `assign`. It is the same one if that says nothing, as many do at most events. */
-const assigned = (
-  { context }: Snapshot,
-  assignment: unknown,
-  { scope, event }: Step,
-  params: unknown,
-): object => {
-  const given = { context, event, spawn: noSpawn, self: scope.self, system: scope.system };
-  if (typeof assignment === 'function') {
-    const changes = assignment(given, params) as object;
-    return isEmpty(changes) ? context : { ...context, ...changes };
-  }
-  if (isComputed(assignment as object)) return { ...context, ...(assignment as object) };
-  const changed: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(assignment as object)) {
-    changed[key] = typeof value === 'function' ? (value as Computed)(given, params) : value;
-  }
-  return { ...context, ...changed };
-};
-
-/** Hands an event that the machine emits to the actor, as XState does. */
-const emitted = (event: unknown, info: object, { scope }: Step): void => {
-  const exec = () => scope.defer(() => scope.emit(event as never));
-  scope.actionExecutor({ type: 'xstate.emit', info, params: { event }, exec } as never);
-};
-
-/** The snapshot after the actions, in the same state. */
-export const perform = (
-  before: Snapshot,
-  active: Active,
-  actions: readonly Wanted[],
-  step: Step,
-): Snapshot => {
-  let snapshot = before;
-  for (const action of actions) {
-    if (action instanceof Assignment) {
-      const context = assigned(snapshot, action.assignment, step, undefined);
-      snapshot = snapshotAfter(snapshot, context, active);
-    } else if (action instanceof Emission) {
-      const info = infoOf(snapshot, step);
-      const { event } = action;
-      emitted(typeof event === 'function' ? event(info, undefined) : event, info, step);
-    } else snapshot = performOne(snapshot, active, action, step);
-  }
-  return snapshot;
-};
-
-const infoOf = ({ context }: Snapshot, { event, scope }: Step) => ({
-  context,
+const infoOf = ({ snapshot, event, scope }: Step) => ({
+  context: snapshot.context,
   event,
   self: scope.self,
   system: scope.system,
 });
 
-const performOne = (
-  snapshot: Snapshot,
-  active: Active,
-  action: Reference,
-  step: Step,
-): Snapshot => {
-  const { scope, event, raised } = step;
-  const isInline = typeof action === 'function';
-  const name = isInline ? '' : typeof action === 'string' ? action : action.type;
-  const found = isInline ? action : snapshot.machine.implementations.actions[name];
-  const wanted = typeof action === 'object' ? action.params : undefined;
-  const params =
-    typeof wanted === 'function' ? wanted({ context: snapshot.context, event }) : wanted;
-  const builtin = found as unknown as Builtin | undefined;
-  if (builtin?.resolve === resolveAssign) {
-    return snapshotAfter(snapshot, assigned(snapshot, builtin.assignment, step, params), active);
-  }
-  const info = infoOf(snapshot, step);
-  if (!builtin || !('resolve' in builtin)) {
-    const type = isInline ? action.name || '(anonymous)' : name;
-    scope.actionExecutor({ type, info, params, exec: found } as never);
-    return snapshot;
-  }
-  if (builtin.resolve === resolveEmit) {
-    const { event: said } = builtin;
-    emitted(typeof said === 'function' ? said(info, params) : said, info, step);
-    return snapshot;
-  }
-  const { collect } = builtin;
-  if (builtin.resolve === resolveEnqueued && collect) {
-    const check = (guard: Reference) => guardOf(snapshot.machine, guard)(info, snapshot);
-    const { context, self, system } = info;
-    const more = requestsOf((enqueue) =>
-      collect({ context, event, enqueue, check, self, system }, params),
-    );
-    return more.length > 0 ? perform(snapshot, active, more, step) : snapshot;
-  }
-  const extra = { internalQueue: raised, deferredActorIds: undefined };
-  const [next, resolved, more] = builtin.resolve(scope, snapshot, info, params, builtin, extra);
-  if (builtin.execute) {
-    const exec = builtin.execute.bind(null, scope, resolved);
-    scope.actionExecutor({ type: builtin.type, info, params: resolved, exec } as never);
-  }
-  return more ? perform(next, active, more, step) : next;
+const noSpawn = () => {
+  throw new Error('a compiled machine cannot spawn actors');
 };
+
+/** The context stays the same one if no value changes, as at most events. */
+const assignIn = (step: Step, assignment: unknown, params: unknown): void => {
+  const { snapshot, event, scope } = step;
+  const { context } = snapshot;
+  const given = { context, event, spawn: noSpawn, self: scope.self, system: scope.system };
+  const isComputed = typeof assignment === 'function';
+  const changes = (isComputed ? assignment(given, params) : assignment) as Fields;
+  let next = context as Fields;
+  for (const key in changes) {
+    const change = changes[key];
+    const value = !isComputed && typeof change === 'function' ? change(given, params) : change;
+    if (value !== undefined && Object.is(value, next[key])) continue;
+    if (next === context) next = { ...next };
+    next[key] = value;
+  }
+  step.snapshot = snapshotAfter(snapshot, next, step.active);
+};
+
+/** Hands an event that the machine emits to the actor, as XState does. */
+const emitIn = (step: Step, emission: unknown, params: unknown): void => {
+  const { scope } = step;
+  const info = infoOf(step);
+  const event = typeof emission === 'function' ? emission(info, params) : emission;
+  const exec = () => scope.defer(() => scope.emit(event as never));
+  scope.actionExecutor({ type: 'xstate.emit', info, params: { event }, exec } as never);
+};
+
+const enqueuing =
+  (chart: Chart, collect: Computed): Action =>
+  (step, params) => {
+    const { snapshot, event, scope } = step;
+    const { context } = snapshot;
+    const check = (guard: Reference) => guardOf(chart, guard)({ context, event }, snapshot);
+    const requests = requestsOf((enqueue) =>
+      collect({ context, event, enqueue, check, self: scope.self, system: scope.system }, params),
+    );
+    for (const request of requests) {
+      if (request instanceof Assignment) assignIn(step, request.assignment, undefined);
+      else if (request instanceof Emission) emitIn(step, request.event, undefined);
+      else actionOf(chart, request)(step);
+    }
+  };
+
+const byXState =
+  (chart: Chart, builtin: Builtin): Action =>
+  (step, params) => {
+    const { scope, snapshot, raised } = step;
+    const { type, execute } = builtin;
+    const info = infoOf(step);
+    const extra = { internalQueue: raised, deferredActorIds: undefined };
+    const [next, resolved, more] = builtin.resolve(scope, snapshot, info, params, builtin, extra);
+    step.snapshot = next;
+    if (execute) {
+      const exec = () => execute(scope, resolved);
+      scope.actionExecutor({ type, info, params: resolved, exec } as never);
+    }
+    if (more) for (const action of more) actionOf(chart, action)(step);
+  };

@@ -7,7 +7,7 @@
  * Machines with history or final states, with invoked or spawned actors or with routes are refused.
  */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
-import { perform, type Step } from './actions.ts';
+import type { Step } from './actions.ts';
 import {
   type Chart,
   type ChartState,
@@ -16,16 +16,16 @@ import {
   snapshotAfter,
   type Transition,
 } from './chart.ts';
-import { type Candidate, type Choice, CompiledChart } from './configuration.ts';
+import { type Candidate, type Choice, CompiledChart, type Configuration } from './configuration.ts';
 
 type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
 
 /** What XState's own step has to handle: ends, starts and failures. */
 const isForXState = ({ status }: Snapshot, { type }: EventObject) =>
   status !== 'active' ||
-  type === 'xstate.stop' ||
-  type === 'xstate.init' ||
-  type.startsWith('xstate.error.actor');
+  // The first letter spares nearly all events three comparisons.
+  (type[0] === 'x' &&
+    (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 
 const known = new WeakSet<AnyStateMachine>();
 
@@ -89,89 +89,83 @@ class Stepper {
   }
 
   /** Handles an event, and all that follows from it without another one. */
-  step(before: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
-    const raised: EventObject[] = [];
-    let cause = event;
-    let snapshot = this.#take(this.#answers(before, cause), before, { scope, event, raised });
+  step(snapshot: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
+    const step: Moving = { scope, raised: [], event, snapshot, active: this.#chart.of(snapshot) };
+    take(answersIn(step), step);
     let isEventlessDue = true;
     for (let count = 1; ; count += 1) {
       if (count > this.#iterationsMax) throw tooMany(this.#iterationsMax);
-      let chosen: readonly Transition[] = isEventlessDue ? this.#eventless(snapshot, cause) : none;
-      const last: Snapshot | undefined = chosen.length > 0 ? snapshot : undefined;
-      if (chosen.length === 0) {
-        const next = raised.shift();
-        if (!next) return snapshot;
-        cause = next;
-        chosen = this.#answers(snapshot, cause);
+      let chosen: readonly Transition[] = isEventlessDue ? eventlessIn(step) : none;
+      const last: Snapshot | undefined = chosen === none ? undefined : step.snapshot;
+      if (chosen === none) {
+        const next = step.raised.shift();
+        if (!next) return step.snapshot;
+        step.event = next;
+        chosen = answersIn(step);
       }
-      snapshot = this.#take(chosen, snapshot, { scope, event: cause, raised });
+      take(chosen, step);
       // Transitions that change nothing would be taken for ever.
-      isEventlessDue = snapshot !== last;
+      isEventlessDue = step.snapshot !== last;
     }
-  }
-
-  #answers(snapshot: Snapshot, event: EventObject): readonly Transition[] {
-    const choice = this.#chart.of(snapshot).choiceFor(event.type);
-    if (!choice) return none;
-    const given = { context: snapshot.context, event };
-    const chosen: Transition[] = [];
-    return choose(choice, { snapshot, given, chosen }) ? chosen : none;
-  }
-
-  #eventless(snapshot: Snapshot, event: EventObject): readonly Transition[] {
-    const { eventless } = this.#chart.of(snapshot);
-    if (eventless.length === 0) return none;
-    const given = { context: snapshot.context, event };
-    const chosen = new Set<Transition>();
-    for (const candidates of eventless) {
-      const first = candidates.find(({ guard }) => !guard || guard(given, snapshot));
-      if (first) chosen.add(first.transition);
-    }
-    return chosen.size > 0 ? [...chosen] : none;
-  }
-
-  #take(chosen: readonly Transition[], before: Snapshot, step: Step): Snapshot {
-    const after = chosen.length > 0 ? this.#move(chosen, before, step) : before;
-    const { system } = step.scope as unknown as { readonly system: Inspected };
-    system._sendInspectionEvent({
-      type: '@xstate.microstep',
-      actorRef: step.scope.self,
-      event: step.event,
-      snapshot: after,
-      _transitions: chosen,
-    });
-    return after;
-  }
-
-  #move(chosen: readonly Transition[], before: Snapshot, step: Step): Snapshot {
-    const configuration = this.#chart.of(before);
-    const { actions, next } = configuration.moveFor(chosen);
-    const after = actions.length > 0 ? perform(before, configuration, actions, step) : before;
-    return next === configuration ? after : snapshotAfter(after, after.context, next);
   }
 }
 
-interface Choosing {
-  readonly snapshot: Snapshot;
-  /** For the guards. */
-  readonly given: Given;
-  readonly chosen: Transition[];
+interface Moving extends Step {
+  active: Configuration;
 }
 
-/** Adds the transitions that answer an event. Returns whether there are any. */
-const choose = ({ inner, own }: Choice, choosing: Choosing): boolean => {
-  let isAnswered = false;
-  for (const one of inner) isAnswered = choose(one, choosing) || isAnswered;
-  if (isAnswered) return true;
-  for (const candidate of own) {
-    if (!isOpen(candidate, choosing)) continue;
-    choosing.chosen.push(candidate.transition);
-    return true;
-  }
-  return false;
+const answersIn = ({ active, snapshot, event }: Moving): readonly Transition[] => {
+  const choice = active.choiceFor(event.type);
+  return choice ? choose(choice, { context: snapshot.context, event }, snapshot) : none;
 };
 
-const isOpen = ({ guard, transition }: Candidate, { snapshot, given }: Choosing): boolean => {
+const eventlessIn = ({ active, snapshot, event }: Moving): readonly Transition[] => {
+  if (active.eventless.length === 0) return none;
+  const given = { context: snapshot.context, event };
+  let chosen = none;
+  for (const candidates of active.eventless) {
+    const first = candidates.find(({ guard }) => !guard || guard(given, snapshot));
+    if (first && !chosen.includes(first.transition)) chosen = [...chosen, first.transition];
+  }
+  return chosen;
+};
+
+const take = (chosen: readonly Transition[], step: Moving): void => {
+  if (chosen !== none) {
+    const { actions, next } = step.active.moveFor(chosen);
+    for (const action of actions) action(step);
+    if (next !== step.active) {
+      step.snapshot = snapshotAfter(step.snapshot, step.snapshot.context, next);
+      step.active = next;
+    }
+  }
+  const { system } = step.scope as unknown as { readonly system: Inspected };
+  system._sendInspectionEvent({
+    type: '@xstate.microstep',
+    actorRef: step.scope.self,
+    event: step.event,
+    snapshot: step.snapshot,
+    _transitions: chosen,
+  });
+};
+
+/** The transitions that answer an event. */
+const choose = (
+  { inner, own }: Choice,
+  given: Given,
+  snapshot: Snapshot,
+): readonly Transition[] => {
+  let chosen = none;
+  for (const region of inner) {
+    const more = choose(region, given, snapshot);
+    if (more !== none) chosen = chosen === none ? more : [...chosen, ...more];
+  }
+  if (chosen !== none) return chosen;
+  for (const candidate of own) if (isOpen(candidate, given, snapshot)) return candidate.alone;
+  return none;
+};
+
+const isOpen = ({ guard, transition }: Candidate, given: Given, snapshot: Snapshot): boolean => {
   if (!guard) return true;
   try {
     return guard(given, snapshot);

@@ -2,6 +2,7 @@
  * A set of active states, and what is known of it for good: which transitions an event can cause,
  * and which states and actions each of them leads to. XState works this out at every step.
  */
+import { type Action, actionOf } from './actions.ts';
 import {
   type Chart,
   type ChartState,
@@ -16,9 +17,11 @@ import { type Guard, guardOf } from './guard.ts';
 export interface Candidate {
   readonly transition: Transition;
   readonly guard: Guard | undefined;
+  /** The list of this transition alone, which is what most events choose. */
+  readonly alone: readonly Transition[];
 }
 
-/** What can answer an event in a state: first the states inside, and if none does, itself. */
+/** What can answer an event in a state: first its regions, and if none does, the states around. */
 export interface Choice {
   readonly inner: readonly Choice[];
   readonly own: readonly Candidate[];
@@ -27,9 +30,17 @@ export interface Choice {
 /** What taking some transitions together does. */
 export interface Move {
   /** Of exits, transitions and entries, in their order. */
-  readonly actions: readonly Reference[];
+  readonly actions: readonly Action[];
   readonly next: Configuration;
 }
+
+/** The move of some transitions, and the moves of these together with one of another region. */
+interface Moves {
+  move: Move | undefined;
+  readonly with: Map<Transition, Moves>;
+}
+
+const noMoves = (): Moves => ({ move: undefined, with: new Map() });
 
 /** Types of events are remembered up to this number: they may come from outside. */
 const TYPES_MAX = 1000;
@@ -45,9 +56,7 @@ export class Configuration {
   readonly eventless: readonly (readonly Candidate[])[];
   readonly #chart: CompiledChart;
   readonly #choices = new Map<string, Choice | null>();
-  readonly #moves = new Map<Transition, Move>();
-  /** Of several transitions, one for each region. */
-  readonly #jointMoves = new Map<string, Move>();
+  readonly #moves = noMoves();
 
   constructor(chart: CompiledChart, states: readonly ChartState[]) {
     this.#chart = chart;
@@ -74,16 +83,15 @@ export class Configuration {
 
   /** What these transitions do that were chosen together. */
   moveFor(chosen: readonly Transition[]): Move {
-    const [first] = chosen;
-    if (first && chosen.length === 1) {
-      const known = this.#moves.get(first) ?? this.#moveOf(chosen);
-      this.#moves.set(first, known);
-      return known;
+    let moves = this.#moves;
+    for (const transition of chosen) {
+      const known = moves.with.get(transition);
+      const more = known ?? noMoves();
+      if (!known) moves.with.set(transition, more);
+      moves = more;
     }
-    const key = chosen.map((one) => this.#chart.numberOf(one)).join(' ');
-    const known = this.#jointMoves.get(key) ?? this.#moveOf(this.#withoutConflicts(chosen));
-    this.#jointMoves.set(key, known);
-    return known;
+    moves.move ??= this.#moveOf(this.#withoutConflicts(chosen));
+    return moves.move;
   }
 
   /** Of transitions that leave the same states, the inner one is taken, and else the first. */
@@ -101,6 +109,9 @@ export class Configuration {
   #choiceIn(state: ChartState, type: string): Choice | null {
     const inner = this.#activeIn(state).flatMap((child) => this.#choiceIn(child, type) ?? []);
     const own = this.#chart.answering(state, type);
+    const [only] = inner;
+    // Without regions, the candidates of all states are one list.
+    if (only && inner.length === 1) return { inner: only.inner, own: [...only.own, ...own] };
     return inner.length + own.length > 0 ? { inner, own } : null;
   }
 
@@ -136,8 +147,9 @@ export class Configuration {
     const after = new Set(this.states.filter((state) => !left.has(state)));
     for (const state of [...entered].sort(byOrder)) after.add(state);
     const isSame = after.size === this.states.length && this.states.every((one) => after.has(one));
+    const own = transitions.flatMap(({ actions }) => actions);
     return {
-      actions: [...exits, ...transitions.flatMap(({ actions }) => actions), ...entries],
+      actions: this.#chart.actions([...exits, ...own, ...entries]),
       next: isSame ? this : this.#chart.configurationOf([...after]),
     };
   }
@@ -212,7 +224,8 @@ export class CompiledChart {
   readonly #chart: Chart;
   readonly #known = new WeakMap<readonly ChartState[], Configuration>();
   readonly #byStates = new Map<string, Configuration>();
-  readonly #numbers = new Map<Transition, number>();
+  /** Most steps begin in the states of the one before. */
+  #last: Configuration | undefined;
 
   constructor(chart: Chart) {
     this.#chart = chart;
@@ -220,11 +233,11 @@ export class CompiledChart {
   }
 
   of({ _nodes }: Snapshot): Configuration {
+    if (this.#last?.states === _nodes) return this.#last;
     const known = this.#known.get(_nodes);
-    if (known) return known;
-    const configuration = this.configurationOf(_nodes);
-    this.#known.set(_nodes, configuration);
-    return configuration;
+    this.#last = known ?? this.configurationOf(_nodes);
+    if (!known) this.#known.set(_nodes, this.#last);
+    return this.#last;
   }
 
   /** The order of the states matters: regions answer events in it. */
@@ -241,6 +254,7 @@ export class CompiledChart {
   candidates(transitions: readonly Transition[]): Candidate[] {
     return transitions.map((transition) => ({
       transition,
+      alone: [transition],
       guard: transition.guard === undefined ? undefined : guardOf(this.#chart, transition.guard),
     }));
   }
@@ -253,10 +267,8 @@ export class CompiledChart {
     return [type, ...wild].flatMap((name) => this.candidates(transitions.get(name) ?? []));
   }
 
-  numberOf(transition: Transition): number {
-    const number = this.#numbers.get(transition) ?? this.#numbers.size;
-    this.#numbers.set(transition, number);
-    return number;
+  actions(references: readonly Reference[]): Action[] {
+    return references.map((reference) => actionOf(this.#chart, reference));
   }
 }
 

@@ -20,7 +20,7 @@ export class Emission {
   }
 }
 
-export type Wanted = Reference | Assignment | Emission;
+type Wanted = Reference | Assignment | Emission;
 
 /** The requests of the call that runs now. */
 let wanted: Wanted[] = [];
