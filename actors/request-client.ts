@@ -27,7 +27,7 @@ export class RequestClient {
     const ticket = ++this.#tickets;
     return new Promise((resolve) => {
       this.#waiting.set(ticket, resolve);
-      this.#send({ ...request, owner: OPERATOR, ticket } as Ask | AskRead);
+      this.#send(Object.assign({}, request, { owner: OPERATOR, ticket }) as Ask | AskRead);
     });
   }
 

@@ -74,7 +74,8 @@ const objectTest = (schema: Demands): Test => {
   const isOtherValid = otherFieldsTest(schema);
   return (value) => {
     if (!isObject(value)) return false;
-    let [count, found] = [0, 0];
+    let count = 0;
+    let found = 0;
     for (const key in value) {
       const field = fields.get(key);
       const inner = value[key];
@@ -98,6 +99,7 @@ const otherFieldsTest = ({ patternProperties = {}, additionalProperties = true }
   );
   const test = testOf(additionalProperties);
   return (key: string, value: unknown): boolean => {
+    if (patterns.length === 0) return test(value);
     const matching = patterns.filter(([pattern]) => pattern.test(key));
     return matching.length > 0 ? matching.every(([, inner]) => inner(value)) : test(value);
   };
@@ -111,7 +113,9 @@ const arrayTest = (schema: Demands): Test => {
   const others = testOf(isList ? additionalItems : (items as Schema));
   return (value) => {
     if (!Array.isArray(value) || value.length < minItems || value.length > maxItems) return false;
-    for (let k = 0; k < value.length; k += 1) if (!(own[k] ?? others)(value[k])) return false;
+    for (let k = 0; k < value.length; k += 1) {
+      if (!((isList && own[k]) || others)(value[k])) return false;
+    }
     return true;
   };
 };

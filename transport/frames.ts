@@ -19,7 +19,7 @@ export const assertFrame = (bytes: Uint8Array): void => {
 
 /** The frame with its newline, ready for the stream. */
 export const framed = (bytes: Uint8Array): Uint8Array => {
-  const line = new Uint8Array(bytes.length + 1);
+  const line = Buffer.allocUnsafe(bytes.length + 1); // From a pool; all of it is overwritten.
   line.set(bytes);
   line[bytes.length] = NEWLINE;
   return line;

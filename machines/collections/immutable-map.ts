@@ -7,6 +7,18 @@
 export const lookUp = <V>(map: Readonly<Record<string, V>>, key: string): V | undefined =>
   Object.hasOwn(map, key) ? map[key] : undefined;
 
+/** A copy with this value. Replacing one takes a fraction of the time of a computed key. */
+export const withKey = <V>(
+  map: Readonly<Record<string, V>>,
+  key: string,
+  value: V,
+): Record<string, V> => {
+  if (!Object.hasOwn(map, key)) return { ...map, [key]: value };
+  const copy = { ...map };
+  copy[key] = value;
+  return copy;
+};
+
 /** A copy without `key`. */
 export const withoutKey = <V>(map: Readonly<Record<string, V>>, key: string): Record<string, V> =>
   Object.fromEntries(Object.entries(map).filter(([name]) => name !== key));
@@ -23,7 +35,8 @@ export type Pairs<V> = readonly (readonly [key: string, value: V])[];
 
 /** The position of the pair with `key`, or the one where it would be inserted. */
 const placeOf = (pairs: Pairs<unknown>, key: string): number => {
-  let [low, high] = [0, pairs.length];
+  let low = 0;
+  let high = pairs.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((pairs[middle]?.[0] ?? '') < key) low = middle + 1;

@@ -5,6 +5,7 @@
  * Only entries of the primary's own term are committed by counting (Raft section 5.4.2).
  */
 
+import { entriesText } from '../../protocol/cluster/entries-text.ts';
 import {
   ALL,
   CHUNK_CHARS_MAX,
@@ -12,7 +13,7 @@ import {
   PREPARE_ENTRIES_MAX,
 } from '../../protocol/cluster/event.ts';
 import { type Command, type Entry, VOTERS_MAX } from '../../protocol/cluster/log-commands.ts';
-import { lookUp } from '../collections/immutable-map.ts';
+import { lookUp, withKey } from '../collections/immutable-map.ts';
 import { problemsOf } from '../replicated-state/apply-command.ts';
 import { notInForce } from '../replicated-state/contract-commands.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
@@ -75,8 +76,7 @@ const reject = (problems: readonly string[]): Verdict => ({ problems, transient:
 
 const checkCommand = (replica: Replica, command: Command): Verdict => {
   const { log, commit, term } = replica;
-  const pending = entriesAfter(log, commit, Number.POSITIVE_INFINITY);
-  if (pending.length >= UNCOMMITTED_MAX)
+  if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader opens a term']);
   if (isOnTimescale(command) && command.term !== term) {
@@ -93,6 +93,7 @@ const checkCommand = (replica: Replica, command: Command): Verdict => {
     // Raft's single-server membership changes, with the correction of July 2015 (raft-dev): an
     // entry of the leader's own term must be committed, and so must the previous change.
     if (termAt(log, commit) !== term) return retryLater('nothing of this term is committed yet');
+    const pending = entriesAfter(log, commit, Number.POSITIVE_INFINITY);
     if (pending.some((entry) => entry.command.kind === 'voters.change')) {
       return retryLater('another change of voters is under way');
     }
@@ -151,14 +152,14 @@ export const isDrained = (replica: Replica): boolean =>
 
 /** The entries that fit one message: limited in number and in characters, but at least one. */
 const batchAfter = (log: Log, index: number): Entry[] => {
-  const entries = entriesAfter(log, index, PREPARE_ENTRIES_MAX);
-  if (entries.length < 2) return [...entries];
+  const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
+  if (entries.length < 2 || entriesText(entries).length <= CHUNK_CHARS_MAX) return entries;
   let chars = 0;
   const tooMany = entries.findIndex((entry, k) => {
     chars += JSON.stringify(entry).length;
     return k > 0 && chars > CHUNK_CHARS_MAX;
   });
-  return tooMany < 0 ? [...entries] : entries.slice(0, tooMany);
+  return tooMany < 0 ? entries : entries.slice(0, tooMany);
 };
 
 /** A message with the entries after an index, as many as fit. */
@@ -181,7 +182,7 @@ export const noteWritten = (replica: Replica): Step => {
 export const noteAck = (replica: Replica, { from, index, store }: HeardAs<'replica.ack'>): Step => {
   const known = followerOf(replica, from, store);
   if (index <= known.match || index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
-  const followers = { ...replica.followers, [from]: { ...known, match: index } };
+  const followers = withKey(replica.followers, from, { ...known, match: index });
   return countAcks({ ...replica, followers });
 };
 

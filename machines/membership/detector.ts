@@ -40,7 +40,7 @@ import {
 } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
+import { lookUp, sortedKeys, withKey, withoutKey } from '../collections/immutable-map.ts';
 import { isVoter } from '../consensus/quorum.ts';
 import {
   failureEvents,
@@ -112,6 +112,13 @@ const watchedIn = (
   return watched?.incarnation === life ? { peer, watched } : undefined;
 };
 
+const withInterval = (knownMs: readonly number[], intervalMs: number): number[] => {
+  // `concat` takes several times as long.
+  const intervalsMs = knownMs.slice(1 - WINDOW);
+  intervalsMs.push(intervalMs);
+  return intervalsMs;
+};
+
 /** The record of a peer after a sign of life. */
 const recordSignOfLife = (
   { timing }: Context,
@@ -123,7 +130,7 @@ const recordSignOfLife = (
     (type === 'detector.beat' || type === 'detector.pulse') &&
     intervalMs < timing.heartbeatTimeoutMs;
   const { incarnation, everyMs, intervalsMs: known, why } = watched;
-  const intervalsMs = isRegular ? known.slice(1 - WINDOW).concat(intervalMs) : known;
+  const intervalsMs = isRegular ? withInterval(known, intervalMs) : known;
   const standing = 'trusted';
   return { incarnation, everyMs, why, lastAt: now, intervalsMs, standing, probe: 'none' };
 };
@@ -143,9 +150,6 @@ const checkSilence = (
 ): { readonly peers: Context['peers']; readonly outputs: readonly Emitted[] } => {
   let { peers } = context;
   const outputs: Emitted[] = [];
-  // Mostly the peer that this check was for has been heard since.
-  const isDue = Object.values(peers).some((one) => nextDeadline(context.timing, one) <= now);
-  if (!isDue) return { peers, outputs };
   for (const peer of sortedKeys(peers)) {
     const watched = context.peers[peer] as MonitoredPeer;
     if (nextDeadline(context.timing, watched) > now) continue;
@@ -234,8 +238,7 @@ export const detectorMachine = setup({
     takeTiming: enqueueActions(({ context, event, enqueue }) => {
       if (event.type !== 'contract.changed') return;
       const { timing } = event;
-      const anew = Object.entries(context.peers).map(([peer, watched]) => [peer, { ...watched }]);
-      const { peers } = reassign({ ...context, timing, peers: Object.fromEntries(anew) }, event.at);
+      const { peers } = reassign({ ...context, timing }, event.at);
       enqueue.assign({ timing, peers });
       // Not in the past, because a check that is late makes this node doubt itself.
       for (const output of nextWake({ timing, peers }, event.at)) enqueue.emit(output);
@@ -269,7 +272,7 @@ export const detectorMachine = setup({
       if (!known) return {};
       const { peer, watched } = known;
       if (watched.why === 'doubt') return { peers: withoutKey(context.peers, peer) };
-      return { peers: { ...context.peers, [peer]: recordSignOfLife(context, watched, event) } };
+      return { peers: withKey(context.peers, peer, recordSignOfLife(context, watched, event)) };
     }),
     /** The peer is no longer suspected and is checked at the usual times again. */
     clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
@@ -286,6 +289,9 @@ export const detectorMachine = setup({
       const { timing } = context;
       const lateMs = event.at - event.atMs;
       const isLate = lateMs > STALL_MS;
+      const [next] = nextWake(context);
+      // Mostly the peer that this check was for has been heard since.
+      if (!isLate && next && next.atMs >= event.at + LOOK_MS_MIN) return enqueue.emit(next);
       const { peers, outputs } = isLate
         ? { peers: excuseStall(context, lateMs, event.at), outputs: [] }
         : checkSilence(context, event.at);

@@ -2,7 +2,7 @@
  * Which peers a node monitors, which helpers it asks, and which nodes it informs of a failure. Pure
  * helper functions for `detector.ts`.
  */
-import { ALL, type Emitted, type Send } from '../../protocol/cluster/event.ts';
+import { ALL, type Emitted, type Only, type Send } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys } from '../collections/immutable-map.ts';
 import { entryIn, isSmall, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
@@ -27,10 +27,13 @@ export const WAKE = 'detector:look';
 export const nextWake = (
   { timing, peers }: Pick<MonitoringState, 'timing' | 'peers'>,
   soonestMs = Number.NEGATIVE_INFINITY,
-): Emitted[] => {
-  const looks = Object.values(peers).map((watched) => nextDeadline(timing, watched));
-  if (looks.length === 0) return [];
-  return [{ type: 'clock.wake', id: WAKE, atMs: Math.max(soonestMs, Math.min(...looks)) }];
+): Only<Emitted, 'clock.wake'>[] => {
+  let firstMs = Number.POSITIVE_INFINITY;
+  for (const peer in peers) {
+    firstMs = Math.min(firstMs, nextDeadline(timing, peers[peer] as MonitoredPeer));
+  }
+  if (firstMs === Number.POSITIVE_INFINITY) return [];
+  return [{ type: 'clock.wake', id: WAKE, atMs: Math.max(soonestMs, firstMs) }];
 };
 
 export const probeOf = (peer: string): Send => ({

@@ -26,7 +26,7 @@ export const arrivalsOf = (
   for (const ms of intervalsMs) sum += ms;
   const meanMs = sum / intervalsMs.length;
   let squares = 0;
-  for (const ms of intervalsMs) squares += (ms - meanMs) ** 2;
+  for (const ms of intervalsMs) squares += (ms - meanMs) * (ms - meanMs);
   const variance = squares / intervalsMs.length;
   return { meanMs, deviationMs: Math.max(floorMs, Math.sqrt(variance)) };
 };

@@ -33,13 +33,8 @@ export const arrivalsAt = (timing: Timing, { intervalsMs, everyMs }: MonitoredPe
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };
 };
 
-/** A cache, because the deadline is read more often than it changes. */
-const deadlines = new WeakMap<MonitoredPeer, number>();
-
 /** When the peer's silence has its next consequence. */
 export const nextDeadline = (timing: Timing, watched: MonitoredPeer): number => {
-  const known = deadlines.get(watched);
-  if (known !== undefined) return known;
   const { suspicionPhi, heartbeatTimeoutMs, probeTimeoutMs } = timing;
   let waitMs = heartbeatTimeoutMs - MARGIN_MS;
   if (watched.standing === 'trusted') {
@@ -49,9 +44,7 @@ export const nextDeadline = (timing: Timing, watched: MonitoredPeer): number => 
   if (watched.probe === 'direct') {
     waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2 + probeTimeoutMs);
   }
-  const look = watched.lastAt + waitMs;
-  deadlines.set(watched, look);
-  return look;
+  return watched.lastAt + waitMs;
 };
 
 type Output = Extract<Emitted, { type: 'detector.suspected' | 'detector.failed' | 'wire.send' }>;

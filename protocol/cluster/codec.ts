@@ -9,6 +9,7 @@
 import type { TSchema } from '../schema.ts';
 import { Type } from '../schema.ts';
 import { schemaCheck, schemaTest } from '../schema-check.ts';
+import { entriesText } from './entries-text.ts';
 import { type Heard, type Message, type MessageType, messages } from './event.ts';
 import { findJsonFault, isUtf8 } from './json-check.ts';
 import { nameSchema } from './log-commands.ts';
@@ -70,8 +71,12 @@ export interface Sender {
 }
 
 const isHeader = schemaTest(headerSchema);
-const payloads = new Map(
-  Object.entries(messages).map(([type, { payload }]) => [type, schemaTest(payload as TSchema)]),
+/** Events get their type from here, because the engine compares that text faster than a parsed one. */
+const declared = new Map(
+  Object.entries(messages).map(([type, { payload }]) => [
+    type,
+    { type, isPayload: schemaTest(payload as TSchema) },
+  ]),
 );
 /**
  * Replaces invalid bytes instead of throwing, because an exception costs more than the whole
@@ -102,18 +107,15 @@ const bytesOf = (text: string): Uint8Array => {
 };
 
 /** The bytes of a message, without a newline. */
-export const encode = ({ type, ...payload }: Message, sender: Sender): Uint8Array =>
-  bytesOf(
-    JSON.stringify({
-      type,
-      sender_id: sender.id,
-      timestamp: sender.timestamp,
-      group: sender.group,
-      incarnation: sender.incarnation,
-      counter: sender.counter,
-      payload,
-    }),
-  );
+export const encode = (message: Message, sender: Sender): Uint8Array => {
+  const { type, ...payload } = message;
+  const { id: sender_id, timestamp, group, incarnation, counter } = sender;
+  const entries = type === 'replica.prepare' && entriesText(message.entries);
+  if (entries) Object.assign(payload, { entries: 0 });
+  const text = JSON.stringify({ type, sender_id, timestamp, group, incarnation, counter, payload });
+  // Within a name these quotes would be escaped.
+  return bytesOf(entries ? text.replace('"entries":0', () => `"entries":${entries}`) : text);
+};
 
 export type Decoded =
   | {
@@ -162,16 +164,16 @@ const decodeWith = (bytes: Uint8Array, why: Complain): Decoded => {
     return malformed('header', () => `malformed header${why(headerSchema, value)}`);
   }
   const { type, sender_id, group, incarnation, counter, payload } = value;
-  const isPayload = payloads.get(type);
-  if (!isPayload) return malformed('type', () => `unknown type ${JSON.stringify(type)}`);
-  if (!isPayload(payload)) {
+  const kind = declared.get(type);
+  if (!kind) return malformed('type', () => `unknown type ${JSON.stringify(type)}`);
+  if (!kind.isPayload(payload)) {
     const schema = messages[type as MessageType].payload as TSchema;
     return malformed('payload', () => `malformed ${type}${why(schema, payload)}`);
   }
-  const known = { type: type as MessageType, from: sender_id, group, incarnation };
+  const known = { type: kind.type, from: sender_id, group, incarnation, bytes: bytes.length };
   // The parsed object is ours, so it is extended in place. Copying it with more keys costs ten
   // times the parsing (Node 20).
-  const message = Object.assign(payload as object, known, { bytes: bytes.length });
+  const message = Object.assign(payload as object, known);
   const life = `${sender_id} ${incarnation}`;
   return { message: message as Omit<Heard, 'at'>, counter, life };
 };
@@ -230,6 +232,14 @@ const strangeness = (value: unknown, levels: number): Strange | undefined => {
   if (value === null || typeof value !== 'object') return undefined;
   if (levels === 0) return 'too deep';
   let found: Strange | undefined;
+  if (Array.isArray(value)) {
+    // `in` would make a text of each index.
+    for (const item of value) {
+      found = strangeness(item, levels - 1) ?? found;
+      if (found === 'too deep') break;
+    }
+    return found;
+  }
   for (const key in value) {
     const inner = strangeness((value as Record<string, unknown>)[key], levels - 1);
     // The same precedence as in the check of the text.

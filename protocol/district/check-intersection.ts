@@ -30,53 +30,21 @@ export const checkPlan = (plan: Plan, intersections: readonly Intersection[]): P
   repeats(plan.intersections.map(({ id }) => id)).forEach((k) => {
     problems.push({ path: ['intersections', k, 'id'], message: 'is planned twice' });
   });
-  for (const [k, planned] of plan.intersections.entries()) {
+  plan.intersections.forEach((planned, k) => {
     const report: Report = (path, message) =>
       problems.push({ path: ['intersections', k, ...path], message });
     const intersection = known.get(planned.id);
-    if (intersection)
-      problems.push(
-        ...checkPlanned(planned, intersection, plan.cycleS).map((problem) => ({
-          ...problem,
-          path: ['intersections', k, ...problem.path],
-        })),
-      );
+    if (intersection) checkPlanned(planned, { intersection, cycleS: plan.cycleS }, report);
     else report(['id'], `no intersection ${planned.id}`);
-  }
+  });
   return problems;
 };
-
-interface Checked {
-  readonly intersection: Intersection;
-  readonly cycleS: number;
-  readonly problems: readonly Problem[];
-}
-
-/**
- * The last check of each intersection's part of a plan. Plans are checked again in many places, and
- * neither plans nor intersections ever change.
- */
-const checked = new WeakMap<IntersectionPlan, Checked>();
 
 const checkPlanned = (
   planned: IntersectionPlan,
-  intersection: Intersection,
-  cycleS: number,
-): readonly Problem[] => {
-  const known = checked.get(planned);
-  if (known?.intersection === intersection && known.cycleS === cycleS) return known.problems;
-  const problems = problemsOfPlanned(planned, intersection, cycleS);
-  checked.set(planned, { intersection, cycleS, problems });
-  return problems;
-};
-
-const problemsOfPlanned = (
-  planned: IntersectionPlan,
-  intersection: Intersection,
-  cycleS: number,
-): Problem[] => {
-  const problems: Problem[] = [];
-  const report: Report = (path, message) => problems.push({ path, message });
+  { intersection, cycleS }: { readonly intersection: Intersection; readonly cycleS: number },
+  report: Report,
+): void => {
   repeats(planned.splits.map(({ stage }) => stage)).forEach((s) => {
     report(['splits', s, 'stage'], 'is planned twice');
   });
@@ -98,7 +66,6 @@ const problemsOfPlanned = (
   if (planned.offsetS >= cycleS) {
     report(['offsetS'], `${planned.offsetS} s is not within the cycle of ${cycleS} s`);
   }
-  return problems;
 };
 
 interface Shortest {
@@ -154,8 +121,13 @@ export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yiel
 };
 
 /** The places of names that stand there already. */
-export const repeats = (names: readonly string[]): number[] =>
-  names.flatMap((name, k) => (names.indexOf(name) < k ? [k] : []));
+export const repeats = (names: readonly string[]): number[] => {
+  const places: number[] = [];
+  names.forEach((name, k) => {
+    if (names.indexOf(name) < k) places.push(k);
+  });
+  return places;
+};
 
 /** Why an intersection cannot be run safely. Empty when it can. */
 export const checkIntersection = (intersection: Intersection): Problem[] => {

@@ -3,7 +3,7 @@
  * blocks of its log that it cannot read and goes on after them. Each record that is left is then
  * valid, and only the whole shows that some are missing or old.
  */
-import { createHash } from 'node:crypto';
+import { hash as digest } from 'node:crypto';
 
 /** The checksum is a sum of hashes of 48 bits, so that it follows each change at once. */
 const SUM_END = 2 ** 48;
@@ -44,4 +44,4 @@ export class RecordIndex {
   }
 }
 
-const hashOf = (text: string): number => createHash('sha1').update(text).digest().readUIntBE(0, 6);
+const hashOf = (text: string): number => Number.parseInt(digest('sha1', text).slice(0, 12), 16);

@@ -35,8 +35,7 @@ export class VirtualClock {
   setTimeout = (fire: () => void, ms: number): Timer => {
     const atMs = this.#nowMs + Math.max(0, ms);
     const timer: Timer = { atMs, order: this.#order++, fire, isCleared: false };
-    this.#heap.push(timer);
-    this.#siftUp(this.#heap.length - 1);
+    this.#siftUp(timer);
     return timer;
   };
 
@@ -89,10 +88,7 @@ export class VirtualClock {
   #pop(): Timer {
     const first = this.#heap[0] as Timer;
     const last = this.#heap.pop() as Timer;
-    if (first !== last) {
-      this.#heap[0] = last;
-      this.#siftDown(0);
-    }
+    if (first !== last) this.#siftDown(last);
     if (first.isCleared) this.#cleared -= 1;
     // A timer that is cleared after it fired must not be counted.
     first.isCleared = true;
@@ -105,35 +101,33 @@ export class VirtualClock {
     this.#cleared = 0;
   }
 
-  #siftUp(place: number): void {
-    for (let child = place; child > 0; ) {
-      const parent = (child - 1) >> 1;
-      if (!this.#swapIfLater(parent, child)) return;
-      child = parent;
+  /** Adds a timer at the end, and lets it rise above all that are later. */
+  #siftUp(timer: Timer): void {
+    const heap = this.#heap;
+    let place = heap.length;
+    while (place > 0) {
+      const above = (place - 1) >> 1;
+      const parent = heap[above] as Timer;
+      if (order(parent, timer) < 0) break;
+      heap[place] = parent;
+      place = above;
     }
+    heap[place] = timer;
   }
 
-  #siftDown(place: number): void {
-    for (let parent = place; ; ) {
-      const left = parent * 2 + 1;
-      const right = left + 1;
-      const sooner = this.#isSooner(right, left) ? right : left;
-      if (sooner >= this.#heap.length || !this.#swapIfLater(parent, sooner)) return;
-      parent = sooner;
+  /** Puts a timer in place of the first, and lets it sink below all that are sooner. */
+  #siftDown(timer: Timer): void {
+    const heap = this.#heap;
+    let place = 0;
+    for (let below = 1; below < heap.length; below = place * 2 + 1) {
+      const hasRight = below + 1 < heap.length;
+      if (hasRight && order(heap[below + 1] as Timer, heap[below] as Timer) < 0) below += 1;
+      const child = heap[below] as Timer;
+      if (order(timer, child) < 0) break;
+      heap[place] = child;
+      place = below;
     }
-  }
-
-  #isSooner(a: number, b: number): boolean {
-    const [first, second] = [this.#heap[a], this.#heap[b]];
-    return first !== undefined && second !== undefined && order(first, second) < 0;
-  }
-
-  #swapIfLater(parent: number, child: number): boolean {
-    if (!this.#isSooner(child, parent)) return false;
-    const moved = this.#heap[parent] as Timer;
-    this.#heap[parent] = this.#heap[child] as Timer;
-    this.#heap[child] = moved;
-    return true;
+    heap[place] = timer;
   }
 }
 
