@@ -2,7 +2,8 @@
  * A node's connection to an inspector. It reconnects, and keeps a bounded number of bytes for an
  * inspector that does not read. Whatever the inspector sends is ignored: events only flow out.
  */
-import WebSocket from 'ws';
+import { createRequire } from 'node:module';
+import type WebSocket from 'ws';
 import type { InspectorFeed, Outlet } from '../actors/observability/inspector-feed.ts';
 
 /**
@@ -78,7 +79,7 @@ export class InspectorStream implements Outlet {
     clearTimeout(this.#again);
     const socket = this.#socket;
     this.#state = 'shut';
-    if (!socket || socket.readyState === WebSocket.CLOSED) return;
+    if (!socket || socket.readyState === socket.CLOSED) return;
     await new Promise<void>((resolve) => {
       const limit = setTimeout(() => socket.terminate(), CLOSE_MS_MAX);
       socket.once('close', () => {
@@ -91,7 +92,9 @@ export class InspectorStream implements Outlet {
 
   #connect(): void {
     const { url, name } = this.#options;
-    const socket = new WebSocket(url, {
+    // Loaded only now: it takes 5 MB, and few nodes are inspected.
+    const Socket = createRequire(import.meta.url)('ws') as typeof WebSocket;
+    const socket = new Socket(url, {
       headers: { [NODE_HEADER]: encodeURIComponent(name) },
       handshakeTimeout: CONNECT_MS_MAX,
       perMessageDeflate: false,

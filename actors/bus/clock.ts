@@ -38,8 +38,13 @@ export interface LocalTime {
  * in which they go forward, an hour is missing. `wallMs` counts from the Unix epoch.
  */
 export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) => {
+  // The first `DateTimeFormat` of a process takes 10 MB.
+  if (timeZone === 'UTC') return timeInUtc;
+  if (timeZone === undefined) {
+    return (wallMs) => timeInUtc(wallMs - new Date(wallMs).getTimezoneOffset() * 60_000);
+  }
   const clock = new Intl.DateTimeFormat('en', {
-    ...(timeZone !== undefined && { timeZone }),
+    timeZone,
     ...{ year: 'numeric', month: '2-digit', day: '2-digit' },
     ...{ hour: 'numeric', minute: 'numeric', hourCycle: 'h23' },
   });
@@ -50,6 +55,12 @@ export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) 
       date: `${parts.get('year')}-${parts.get('month')}-${parts.get('day')}`,
     };
   };
+};
+
+const timeInUtc = (ms: number): LocalTime => {
+  const time = new Date(ms);
+  const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
+  return { minute, date: time.toISOString().slice(0, 10) };
 };
 
 const DAY_MS = 86_400_000;

@@ -7,6 +7,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { keyFileArguments } from '../command-line/options.ts';
+import { supervisedEnvironment } from '../command-line/supervised.ts';
 import { isPageWanted } from '../page/page-server.ts';
 
 /** Options of `greenwave up` that its nodes get unchanged. */
@@ -57,6 +58,15 @@ export const lampsArguments = ({ file, data }: Place, options: NodeOptions): str
   ...keyFileArguments(options),
   ...crashArguments(options),
 ];
+
+/**
+ * The environment of nodes and lamp driver. Only an inspector may have a certificate, and reading a
+ * company's list of authorities would be a quarter of each start.
+ */
+export const childEnvironment = ({ inspect }: NodeOptions): NodeJS.ProcessEnv => ({
+  ...supervisedEnvironment(),
+  ...(inspect === undefined && { NODE_EXTRA_CA_CERTS: '' }),
+});
 
 /** How many lines of standard error are kept, to be shown when the process fails. */
 const STDERR_LINES_MAX = 20;

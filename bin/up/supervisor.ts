@@ -14,12 +14,11 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { journalNotice, livePrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../command-line/process-io.ts';
-import { supervisedEnvironment } from '../command-line/supervised.ts';
 import { metricsEndpoints } from '../metrics/endpoints.ts';
-import { preempted } from '../operator/preempt.ts';
 import { newToken, offerPage } from '../page/page-server.ts';
 import { PageStream } from '../page/page-stream.ts';
 import {
+  childEnvironment,
   type Ended,
   lampsArguments,
   type NodeOptions,
@@ -103,7 +102,11 @@ export class Supervisor {
       running: (node) => this.#children.get(node),
       start,
       say: (node, standing) => this.#say(node, { standing }),
-      preempt: (route, forS) => preempted(district, options, { route, forS }),
+      preempt: async (route, forS) => {
+        // It brings all machines of a node with it, so it is loaded when somebody asks.
+        const { preempted } = await import('../operator/preempt.ts');
+        return preempted(district, options, { route, forS });
+      },
       network: this.#network,
       demand: this.#traffic?.demand,
     });
@@ -160,7 +163,7 @@ export class Supervisor {
   #start(name: string, args: readonly string[]): void {
     const child = startGreenwave(args, {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      env: supervisedEnvironment(),
+      env: childEnvironment(this.#options),
     });
     this.#children.set(name, child);
     if (name !== 'lamps') {

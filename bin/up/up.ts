@@ -26,7 +26,6 @@ import {
 import { supervisorAddress } from '../rsmp/options.ts';
 import { QueueModelTraffic } from './queue-model-traffic.ts';
 import { restartOptions } from './restart-policy.ts';
-import { setUpSumo } from './sumo-traffic.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from './supervisor.ts';
 
 interface Options extends UpOptions {
@@ -111,7 +110,10 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
 
 /** The district and its traffic. A SUMO scenario has both. */
 const setUp = async (file: string | undefined, options: Options): Promise<DistrictSetup> => {
-  if (options.sumo !== undefined) return setUpSumo(options.sumo, file, options);
+  if (options.sumo !== undefined) {
+    const { setUpSumo } = await import('./sumo-traffic.ts');
+    return setUpSumo(options.sumo, file, options);
+  }
   const alone = (['sense', 'gui', 'reach'] as const).filter((name) => options[name] !== undefined);
   if (alone.length > 0) throw new OperatorError(`--${alone.join(' and --')} needs --sumo`);
   const named = file ?? shippedDistrict;

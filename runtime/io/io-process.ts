@@ -105,7 +105,8 @@ export class IoProcess {
       stdio: ['pipe', this.output, this.output, 'pipe', 'pipe'],
       // Ctrl-C and Ctrl-Z are for this process alone.
       detached: true,
-      env: { ...process.env, NODE_OPTIONS: '', UV_THREADPOOL_SIZE: '5' },
+      // It connects to nobody, and reading certificates would be most of its start.
+      env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '', UV_THREADPOOL_SIZE: '5' },
     });
     this.#child = child;
     child.unref();

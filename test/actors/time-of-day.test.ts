@@ -2,7 +2,7 @@
  * The time of day in the district's time zone, by which plans with hours are adopted, whatever the
  * zone of the leader's host.
  */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { localTimeIn } from '../../actors/bus/clock.ts';
 import { createNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
@@ -17,6 +17,18 @@ const SPRING = '2026-03-29';
 const AUTUMN = '2026-10-25';
 
 describe('the time of day', () => {
+  test.each(['Europe/Berlin', 'Asia/Kolkata', 'America/Los_Angeles'])(
+    'is that of a host in %s where the district names no zone',
+    (zone) => {
+      vi.stubEnv('TZ', zone);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const instants = [SPRING, AUTUMN].flatMap((day) =>
+        ['00:59', '01:00', '23:30'].map((time) => Date.parse(`${day}T${time}Z`)),
+      );
+      expect(instants.map(localTimeIn())).toEqual(instants.map(localTimeIn(zone)));
+    },
+  );
+
   test.each([
     ['UTC', '2026-12-31T23:59:59.999Z', '23:59'],
     ['Europe/Berlin', '2026-07-01T22:00:00Z', '00:00'],
