@@ -193,6 +193,10 @@ const ownArguments = ({ args, program }: SumoOptions, port: number): string[] =>
 
 const endingText = ({ code, signal, errors }: Ending): string => {
   const how = signal ? `was ended by ${signal}` : `ended with code ${code}`;
+  const [assertion] = errors.match(/^.*: Assertion .* failed.*/m) ?? [];
+  if (assertion !== undefined) {
+    return `SUMO ${how} at a fault of its own; try another --seed, or a newer SUMO:\n  ${assertion}`;
+  }
   const lines = errors.split('\n').filter(Boolean);
   // The lines after an error that begin with a blank belong to it.
   const complaints = errors.match(/^Error.*(\n .*)*/gm)?.flatMap((one) => one.split('\n')) ?? [];

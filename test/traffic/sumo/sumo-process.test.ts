@@ -140,6 +140,18 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     expect(lives(Number(readFileSync(join(folder, 'pid'), 'utf8')))).toBe(false);
   });
 
+  test('that fails an assertion of its own is told apart from a wrong scenario', async () => {
+    const home = join(folder, 'asserting');
+    mkdirSync(join(home, 'bin'), { recursive: true });
+    const words = 'sumo: MSLane.cpp:373: Assertion false failed.';
+    const script = `#!/bin/sh\necho 'Warning: no matter\n${words}' >&2\nexit 134\n`;
+    writeFileSync(join(home, 'bin/sumo'), script, { mode: 0o755 });
+    const environment = { ...process.env, SUMO_HOME: home };
+    await expect(startSumo({ args: [], environment })).rejects.toThrow(
+      `at a fault of its own; try another --seed, or a newer SUMO:\n  ${words}`,
+    );
+  });
+
   test.each(['SIGKILL', 'SIGTERM'] as const)(
     'ends when its client’s process has %s',
     async (signal) => {
