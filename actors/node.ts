@@ -3,10 +3,10 @@
  * The same `createNode` runs at the kerb, in a simulated city and in a page, because the caller
  * provides everything that touches the outside world.
  */
-import { type AnyActorRef, createActor, type InspectionEvent } from 'xstate';
+import { createActor, type InspectionEvent } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
-import { concerns, nodeMachine } from '../machines/node.ts';
+import { concerns, isCompiled, nodeMachine } from '../machines/node.ts';
 import type { Stored } from '../machines/stored-state.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
@@ -37,6 +37,8 @@ import {
   type Suspension,
   type WatchSuspension,
 } from './bus/clock.ts';
+import { schedulerOn } from './bus/delayed-events.ts';
+import { sparedAt } from './bus/needless-events.ts';
 import { lampsActor, lampsEvents, type OpenLamps } from './lamps.ts';
 import { AlarmWatch } from './observability/alarm-watch.ts';
 import type { Foresight } from './observability/foresight.ts';
@@ -205,21 +207,17 @@ export const createNode = (options: NodeOptions): GreenwaveNode => {
   return compose(options);
 };
 
-/** Observing every step costs as much as the steps themselves, so it is off when nobody reads. */
-const inspector = (inspects: readonly (((event: InspectionEvent) => void) | undefined)[]) => {
-  const wanted = inspects.filter((inspect) => inspect !== undefined);
-  if (wanted.length === 0) return {};
-  return {
-    inspect: (event: InspectionEvent) => {
-      for (const inspect of wanted) inspect(event);
-    },
-  };
-};
-
 /** A contract that another group agreed on is not valid in this one. */
 const storedIn = ({ contract, ...stored }: Stored): Stored => ({
   ...stored,
   contract: contract && contract.group === stored.group?.group ? contract : null,
+});
+
+const audience = routingTableOf(concerns, {
+  clock: ['clock.wake', 'clock.ask'],
+  storage: storageEvents,
+  lamps: lampsEvents,
+  wire: wireEvents,
 });
 
 const compose = (options: NodeOptions): GreenwaveNode => {
@@ -323,15 +321,10 @@ const compose = (options: NodeOptions): GreenwaveNode => {
   const operator = new RequestClient((request) => lookFirst(request));
   watchers.push(operator.takeAnswer);
 
-  const audience = routingTableOf(concerns, {
-    clock: ['clock.wake', 'clock.ask'],
-    storage: storageEvents,
-    lamps: lampsEvents,
-    wire: wireEvents,
-  });
   const put = createBusQueue({
     audience,
     receiver: (concern) => actor.system.get(concern),
+    spared: isCompiled() ? sparedAt(id) : undefined,
     now: clock.now,
     trace,
     stopwatch: options.stopwatch,
@@ -401,9 +394,24 @@ const compose = (options: NodeOptions): GreenwaveNode => {
         forcedMsMax: forcedMsMax(district),
         stored,
       },
-      ...inspector([journal?.step, options.inspect]),
+      ...(options.inspect && { inspect: options.inspect }),
     },
   );
+  if (isCompiled()) actor.system.scheduler = schedulerOn(clock);
+  /** What waits until the node has said goodbye. */
+  const leaving: (() => void)[] = [];
+  actor.system.get('membership')?.subscribe({
+    next: ({ value }: { readonly value: unknown }) => {
+      if (value === 'left') for (const finish of leaving) finish();
+    },
+    // Errors are the supervisor's to report.
+    error: () => {},
+  });
+  journal?.follow('node', actor);
+  for (const concern of Object.keys(concerns)) {
+    const machine = actor.system.get(concern);
+    if (machine) journal?.follow(concern, machine);
+  }
   actor.on('node.failed', ({ reason }) => fail(reason));
   actor.subscribe({ error: (error) => fail(String(error)) });
 
@@ -434,11 +442,8 @@ const compose = (options: NodeOptions): GreenwaveNode => {
           void store.close().then(resolve);
         };
         const limit = clock.setTimeout(finish, STOP_MS_MAX);
-        const membership = actor.system.get('membership') as AnyActorRef | undefined;
-        if (!membership) return finish();
-        membership.subscribe((snapshot) => {
-          if ((snapshot as { value?: unknown }).value === 'left') finish();
-        });
+        if (!actor.system.get('membership')) return finish();
+        leaving.push(finish);
         send({ type: 'node.stopping' });
       }),
     kill,

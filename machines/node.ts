@@ -55,10 +55,16 @@ export const concerns = {
   witness: compiled(witnessMachine),
 } as const;
 
+let isInterpreted = false;
+
 /** Lets XState's own interpreter step the machines of this process, which takes longer. */
 export const interpretMachines = (): void => {
+  isInterpreted = true;
   for (const machine of Object.values(concerns)) interpreted(machine);
 };
+
+/** Whether nodes may take shortcuts that change no result: until `interpretMachines` is called. */
+export const isCompiled = (): boolean => !isInterpreted;
 
 /** What a node gets at its start. */
 export interface NodeInput {

@@ -54,8 +54,11 @@ export const receiversOf = (
   return hearers.includes(asker) ? [asker] : nobody;
 };
 
-/** A first-in-first-out queue: `handle` is called for one event at a time and may add more. */
-export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void) => {
+/**
+ * A first-in-first-out queue: `handle` is called for one event at a time and may add more. It is also
+ * shown the event that waits next.
+ */
+export const createQueue = <E>(handle: (event: E, next?: E) => void): ((event: E) => void) => {
   const waiting: E[] = [];
   let isHandling = false;
   return (event) => {
@@ -63,7 +66,7 @@ export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void)
     if (isHandling) return;
     isHandling = true;
     try {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) handle(next);
+      while (waiting.length > 0) handle(waiting.shift() as E, waiting.at(0));
     } finally {
       isHandling = false;
     }
@@ -82,9 +85,13 @@ export interface Stopwatch {
   end(event: OnBus): void;
 }
 
+/** The receivers that do not need an event, given the one that waits behind it. */
+export type Spared = (event: OnBus, next?: OnBus) => readonly string[] | undefined;
+
 export interface QueueOptions {
   readonly audience: RoutingTable;
   readonly receiver: (id: string) => { send(event: OnBus): void } | undefined;
+  readonly spared?: Spared | undefined;
   readonly now: () => number;
   /** Called with every stamped event and the actor that emitted it, before any receiver gets it. */
   readonly observe: (event: OnBus, by?: string) => void;
@@ -100,16 +107,20 @@ export interface QueueOptions {
 export const createBusQueue = ({
   audience,
   receiver,
+  spared,
   now,
   observe,
   trace,
   stopwatch,
 }: QueueOptions) => {
-  const put = createQueue<OnBus>((event) => {
+  const put = createQueue<OnBus>((event, next) => {
     trace?.begin(event);
     stopwatch?.begin(event);
     try {
-      for (const id of receiversOf(audience, event)) receiver(id)?.send(event);
+      const without = spared?.(event, next);
+      for (const id of receiversOf(audience, event)) {
+        if (!without?.includes(id)) receiver(id)?.send(event);
+      }
     } finally {
       stopwatch?.end(event);
       trace?.end();

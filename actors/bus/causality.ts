@@ -16,10 +16,11 @@ type OnBus = { readonly type: string };
 const WRITES_MAX = 1000;
 
 export class Trace {
-  /** The message that caused an event. */
-  readonly #causes = new WeakMap<OnBus, string>();
+  /** The message that caused each event that waits on the bus. */
+  readonly #causes = new Map<OnBus, string>();
   readonly #writes = new Map<string, string>();
   #handled: OnBus | undefined;
+  #cause: string | undefined;
 
   /** The event that is being delivered now. */
   get handled(): OnBus | undefined {
@@ -28,7 +29,7 @@ export class Trace {
 
   /** The message that caused what happens now: its sender and its id. */
   get cause(): string | undefined {
-    return this.#handled && this.#causes.get(this.#handled);
+    return this.#cause;
   }
 
   /** Notes an event that is put on the bus. */
@@ -42,10 +43,13 @@ export class Trace {
 
   begin(event: OnBus): void {
     this.#handled = event;
+    this.#cause = this.#causes.get(event);
+    this.#causes.delete(event);
   }
 
   end(): void {
     this.#handled = undefined;
+    this.#cause = undefined;
   }
 
   #causeOf(event: OnBus): string | undefined {

@@ -24,7 +24,6 @@ import {
   snapshotMessage,
   snapshotPart,
 } from './inspector-format.ts';
-import { nameOf } from './journal.ts';
 
 /** How long notes are collected before they are sent, in milliseconds. */
 const BATCH_MS = 100;
@@ -246,3 +245,9 @@ const withoutReplaced = (notes: readonly Note[]): Note[] => {
 const isSameState = (a: SnapshotLike, b: SnapshotLike): boolean =>
   a.status === b.status &&
   (a.value === b.value || JSON.stringify(a.value) === JSON.stringify(b.value));
+
+/** The name under which the supervisor invoked an actor. The supervisor itself is called `node`. */
+const nameOf = (actor: AnyActorRef): string | undefined =>
+  (actor as { systemId?: string }).systemId ??
+  (actor as { _systemId?: string })._systemId ??
+  (actor._parent === undefined ? 'node' : undefined);

@@ -1,8 +1,8 @@
 /**
- * Writes the journal of one node. It observes the bus and, through XState's inspection API, every
- * step of the machines. It adds nothing to the machines that it observes.
+ * Writes the journal of one node. It observes the bus and subscribes to the machines, and adds
+ * nothing to them. Rejected: XState's inspection, which copies four reports or more for each step.
  */
-import type { AnyActorRef, InspectionEvent } from 'xstate';
+import type { AnyActorRef } from 'xstate';
 import {
   ALL,
   type Fact,
@@ -27,12 +27,9 @@ export interface JournalOptions {
   readonly write: (line: JournalLine) => void;
 }
 
-type Inspected = InspectionEvent & { actorRef: AnyActorRef };
-
-/** Returns the observer for events of the bus and the one for `createActor`'s `inspect`. */
+/** Returns the observer for events of the bus and `follow`, for each machine before its start. */
 export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
-  const shown = new Map<string, string>();
 
   /** The message that caused what happens now. */
   const caused = () => {
@@ -47,55 +44,53 @@ export const createJournal = (options: JournalOptions) => {
   };
 
   const event = (said: { type: string }) => {
-    const common = { t: wall(), node };
+    if (isRequest(said.type)) return;
+    const t = wall();
     if (Object.hasOwn(messages, said.type)) {
       const { type, from, bytes, incarnation: life, counter = 0 } = said as Heard;
       const id = messageId(life, counter);
-      write({ ...common, kind: 'heard', type, peer: from, id, bytes });
+      write({ t, node, kind: 'heard', type, peer: from, id, bytes });
       return;
     }
-    if (isRequest(said.type)) return;
     const fact = said as Fact;
     if (fact.type === 'wire.said') {
       const peer = fact.to === ALL ? 'all' : fact.to;
       const { message: type, bytes } = fact;
       const id = messageId(incarnation, fact.counter);
-      write({ ...common, kind: 'said', type, peer, id, bytes, ...contents(), ...caused() });
+      write({ t, node, kind: 'said', type, peer, id, bytes, ...contents(), ...caused() });
     } else if (fact.type === 'wire.repeated') {
       const { message: type, peer, bytes } = fact;
       const id = messageId(fact.peerIncarnation, fact.counter);
-      write({ ...common, kind: 'repeated', type, peer, id, bytes });
+      write({ t, node, kind: 'repeated', type, peer, id, bytes });
     } else if (fact.type === 'wire.refused') {
       const { reason, peer } = fact;
-      write({ ...common, kind: 'refused', reason, ...(peer !== undefined && { peer }) });
+      write({ t, node, kind: 'refused', reason, ...(peer !== undefined && { peer }) });
     } else if (!UNTOLD.has(fact.type)) {
       const { at, ...told } = withoutState(fact) as Fact & { at: number };
       // The node's own clock means nothing to readers. The group's time does, because plans refer
       // to it.
       const group = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
-      write({ ...common, kind: 'fact', event: told as Fact, ...group, ...caused() });
+      write({ t, node, kind: 'fact', event: told as Fact, ...group, ...caused() });
       const reason = refusalIn(fact);
       if (reason !== undefined) {
         const peer = 'peer' in fact ? { peer: fact.peer } : {};
-        write({ ...common, kind: 'refused', reason, ...peer });
+        write({ t, node, kind: 'refused', reason, ...peer });
       }
     }
   };
 
-  const state = (machine: string, value: unknown) => {
-    const text = JSON.stringify(value);
-    if (shown.get(machine) === text) return;
-    shown.set(machine, text);
-    write({ t: wall(), node, kind: 'state', machine, value, ...caused() });
+  const follow = (machine: string, actor: AnyActorRef) => {
+    let last: unknown;
+    const next = ({ value }: { readonly value: unknown }) => {
+      const isSame = value === last || JSON.stringify(value) === JSON.stringify(last);
+      last = value;
+      if (!isSame) write({ t: wall(), node, kind: 'state', machine, value, ...caused() });
+    };
+    // Errors are the supervisor's to report.
+    actor.subscribe({ next, error: () => {} });
   };
 
-  const step = (inspected: InspectionEvent): void => {
-    if (inspected.type !== '@xstate.snapshot' || !('value' in inspected.snapshot)) return;
-    const name = nameOf((inspected as Inspected).actorRef);
-    if (name !== undefined) state(name, inspected.snapshot.value);
-  };
-
-  return { event, step };
+  return { event, follow };
 };
 
 /** The reason, if the fact is a rejection. */
@@ -106,9 +101,3 @@ const refusalIn = (fact: Fact): string | undefined =>
   fact.type === 'membership.duplicate'
     ? fact.reason
     : undefined;
-
-/** The name under which the supervisor invoked an actor. The supervisor itself is called `node`. */
-export const nameOf = (actor: AnyActorRef): string | undefined =>
-  (actor as { systemId?: string }).systemId ??
-  (actor as { _systemId?: string })._systemId ??
-  (actor._parent === undefined ? 'node' : undefined);
