@@ -31,6 +31,8 @@ export interface Movement {
   /** The nodes before and after it. */
   readonly from: string;
   readonly to: string;
+  /** The point of the compass of the street to `to`, if the file has it. Streets may meet at any angle. */
+  readonly exit: string | undefined;
   /** Phases with a protected, and with a permissive green. */
   readonly protectedBy: readonly number[];
   readonly permittedBy: readonly number[];
@@ -156,7 +158,11 @@ const movementsOf = (
     const permittedBy = isSharing ? phasesIn(`${heading}t`, 'phase') : ownPermitted;
     if (protectedBy.length + permittedBy.length === 0) return [];
     const from = upstream?.get(heading) ?? '';
-    return { ...{ node, turn, from, to, protectedBy, permittedBy }, heading: heading as Heading };
+    const exit = Object.entries(HEADINGS).find(([back]) => upstream?.get(back) === to)?.[1];
+    return {
+      ...{ node, turn, from, to, exit, protectedBy, permittedBy },
+      heading: heading as Heading,
+    };
   });
 };
 

@@ -42,7 +42,7 @@ const doCross = (one: Movement, other: Movement): boolean => {
   if (one.node !== other.node || one.heading === other.heading) return false;
   const [from, to, otherFrom, otherTo] = [one, other].flatMap((movement) => [
     3 * POINTS.indexOf(HEADINGS[movement.heading]) - 1,
-    3 * POINTS.indexOf(exitOf(movement)) + 1,
+    3 * POINTS.indexOf(movement.exit ?? exitOf(movement)) + 1,
   ]) as [number, number, number, number];
   const around = 3 * POINTS.length;
   const after = (place: number) => (place - from + around) % around;

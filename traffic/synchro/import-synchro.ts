@@ -5,7 +5,7 @@
 import { CITY_INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { timetableProblems } from '../../protocol/district/timetable.ts';
 import { type Import, importedDistrict, type Named, type Warning } from '../imported-district.ts';
-import { type Controller, controllersOf, type Movement } from './controllers.ts';
+import { type Controller, controllersOf, type Movement, within } from './controllers.ts';
 import { crossingGreens } from './crossing-greens.ts';
 import { lampsOf, relationsOf } from './signal-groups.ts';
 import { stagingOf } from './stages.ts';
@@ -73,23 +73,31 @@ const nameOf = ({ heading, turn }: Movement): string =>
   `${heading}${turn === 's' ? 't' : turn}`.toUpperCase();
 
 const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
-  const { stages, adaptiveStages, program } = stagingOf(controller, lamps);
+  const { stages, adaptiveStages, program, startS } = stagingOf(controller, lamps);
   const groups = lamps.map(({ group }) => group);
   const relations = relationsOf(lamps, controller.phases);
   const warnings: Warning[] = [];
   const warn = (message: string) => warnings.push({ place: controller.id, message });
-  const unserved = groups.filter(({ id }) => !program.timetable?.greens[id]).map(({ id }) => id);
-  if (unserved.length > 0) {
-    warn(`its cycle is too short for ${unserved.join(', ')}: red under fixed control`);
-  }
   const { timetable, ...steps } = program;
-  const problem = timetable && timetableProblems({ groups, ...relations }, timetable)[0];
-  if (problem) warn(`its timing cannot be run to the second (${problem.message}); stages remain`);
+  const unserved = (kind: string) =>
+    groups
+      .flatMap((one) => (one.kind === kind && !timetable?.greens[one.id] ? one.id : []))
+      .join(', ');
+  const [vehicles, crossings] = [unserved('vehicle'), unserved('pedestrian')];
+  const problem = vehicles
+    ? `the splits are too short for the minimum green of ${vehicles}`
+    : timetable && timetableProblems({ groups, ...relations }, timetable)[0]?.message;
+  if (problem) warn(`its timing cannot be run to the second (${problem}); stages remain`);
+  else if (crossings) {
+    warn(`the splits are too short for Walk and DontWalk of ${crossings}: red under fixed control`);
+  }
+  // Steps count from the first stage, which need not begin with the controller’s cycle.
+  const offsetS = within(program.offsetS + startS, controller.cycleS);
   return {
     description: {
       ...{ groups, ...relations, stages },
       ...(adaptiveStages.length > 0 && { adaptiveStages }),
-      programs: [problem ? steps : program],
+      programs: [problem ? { ...steps, offsetS } : program],
     },
     warnings,
   };

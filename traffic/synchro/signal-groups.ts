@@ -118,7 +118,7 @@ const walkGroup = (id: string, phase: Phase): NumberedGroup => {
 /** Eighths of a turn, clockwise, from the arm where the traffic comes from to that where it goes. */
 const EIGHTHS = { s: 4, l: 2, r: 6, t: 0 };
 
-/** The arm at which a movement leaves the node. */
+/** The arm at which a movement leaves the node, if its streets meet at right angles. */
 export const exitOf = ({ heading, turn }: Movement): string =>
   COMPASS[(COMPASS.indexOf(HEADINGS[heading]) + EIGHTHS[turn]) % COMPASS.length] ?? '';
 

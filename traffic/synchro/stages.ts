@@ -149,10 +149,34 @@ const greensOf = (
       }),
     ).map((span) => ({ ...green(phase, span), permissive: true })),
   );
-  return [...safe, ...yielding]
+  const greens = [...safe, ...yielding]
     .filter(({ fromS, untilS }) => untilS - fromS >= group.minGreenS - 1e-6)
     .map((one) => inCycle(one, cycleS))
     .sort((a, b) => a.fromS - b.fromS);
+  return joined(greens, group.amberS, cycleS);
+};
+
+/**
+ * Lamps of phases in both rings stay green where the next green leaves no time for amber and red.
+ * `greens` are in the order of their starts.
+ */
+const joined = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
+  const all = [...greens];
+  for (let k = 0; k < all.length && all.length > 1; k += 1) {
+    const after = (k + 1) % all.length;
+    const [one, next] = [all[k], all[after]] as [Green, Green];
+    const lapS = after === 0 ? cycleS : 0;
+    const redS = rounded(next.fromS + lapS - one.untilS - (one.amberS ?? amberS));
+    if (redS >= RED_S_MIN) continue;
+    if (one.permissive === next.permissive) {
+      const untilS = Math.min(Math.max(one.untilS, next.untilS + lapS), one.fromS + cycleS);
+      all[k] = { ...(untilS > one.untilS ? next : one), fromS: one.fromS, untilS: rounded(untilS) };
+      all.splice(after, 1);
+      return joined(all, amberS, cycleS);
+    }
+    if (one.permissive) all[k] = { ...one, untilS: rounded(next.fromS + lapS) };
+  }
+  return all;
 };
 
 /** What remains of a span after others are cut out. */

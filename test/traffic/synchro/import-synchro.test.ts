@@ -81,6 +81,41 @@ test.each([
   expect(district.intersections.map(({ id }) => id)).toEqual(left);
 });
 
+/** The side street of node 1 comes from the south-west, and its right turn has an arrow in phase 1. */
+const skewed = text
+  .replace('INTID,NB,SB', 'INTID,NE,SW')
+  .replace('NBL,NBT,NBR,SBL,SBT,SBR', 'NEL,NET,NER,SWL,SWT,SWR')
+  .replace('Phase1,1,3,8,,', 'Phase1,1,3,8,1,');
+
+test('where streets meet at a slant, turns cross only if the streets that they lead to say so', () => {
+  expect(importSynchro(skewed, { name: 'main' }).warnings).toEqual([]);
+  const wrong = skewed.replace('Phase1,1,3,8,1,', 'Phase1,1,1,8,1,');
+  expect(districtOf(wrong).intersections.map(({ id }) => id)).toEqual(['2']);
+});
+
+test.each([
+  ['within the cycle', '0,13,50.5,62.5,0,15,50.5,62.5', 13],
+  ['over its end', '76,89,36.5,48.5,76,1,36.5,48.5', 89],
+])('lamps of phases in both rings have one green %s', (_, starts, fromS) => {
+  const both = text
+    .replace('Phase1,1,3,8,,7,4,,5,2,,1,6,,,', 'Phase1,1,3,8,,7,4,,5,2,2,1,6\nPhase2,1,,,,,,,,,6')
+    .replace(/^LocalStart,1,.*/m, `LocalStart,1,${starts}`);
+  expect(districtOf(both).intersections[0]?.programs?.[0]?.timetable?.greens['W-r']).toEqual([
+    { fromS, untilS: fromS + 32.5 },
+  ]);
+});
+
+test('vehicles whose split is below their minimum green are served by stages, in step with the file', () => {
+  const short = text
+    .replace('MinGreen,2,10,8', 'MinGreen,2,10,25.1')
+    .replace('LocalStart,2,0,60', 'LocalStart,2,5,65');
+  const { district, warnings } = importSynchro(short, { name: 'main' });
+  expect(warnings[0]?.message).toContain('too short for the minimum green of S-srl, N-srl');
+  const [program] = district.intersections[1]?.programs ?? [];
+  expect(program).toMatchObject({ offsetS: 45, steps: [{ splitS: 60 }, { splitS: 30 }] });
+  expect(program).not.toHaveProperty('timetable');
+});
+
 test('a city runs it, and under fixed control to the second', async () => {
   const made = districtOf(text);
   const checked = checkDistrict({
