@@ -35,6 +35,11 @@ export const boxOf = (map: DistrictMap, [dx, dy]: Place, { camera, size }: Scene
 
 /** Names of intersections are written where streets are at least so long. In pixels. */
 const NAMED_PX_MIN = 60;
+/**
+ * Dots of a smaller radius are squares, and their streets one pixel wide. Without a graphics
+ * processor, thousands of circles and wider lines take longer than a frame. In pixels.
+ */
+const ROUND_PX_MIN = 2.5;
 /** Where the name stands in its frame. */
 const LABEL_PX = 16;
 const LABEL_X = 8;
@@ -55,6 +60,15 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
     drawLabel(context, scene, district, box);
   }
 };
+
+/** All that is drawn of a district but its map. While that stays, the picture does. */
+export const lookOf = (district: ShownDistrict): string => {
+  const { name, condition, summary } = district;
+  return JSON.stringify([name, condition, captionOf(district), summary && exceptionsOf(summary)]);
+};
+
+const captionOf = ({ condition, ageMs, summary }: ShownDistrict): string =>
+  condition === 'silent' ? `${ageText(ageMs)} old` : (summary?.plan?.id ?? '');
 
 const colourOf = ({ condition }: ShownDistrict, paint: Paint): string =>
   ({ urgent: paint.bad, trouble: paint.warn, silent: paint.faint, well: paint.line })[condition];
@@ -96,19 +110,25 @@ const drawStreets = (
     context.lineTo(other.x, other.y);
     longest = Math.max(longest, Math.hypot(one.x - other.x, one.y - other.y));
   }
-  context.lineWidth = Math.min(10, Math.max(1, longest / 14));
+  const radius = Math.min(9, Math.max(1.6, longest / 12));
+  const isFar = radius < ROUND_PX_MIN;
+  context.lineWidth = isFar ? 1 : Math.min(10, longest / 14);
   context.strokeStyle = paint.street;
   context.stroke();
-  const radius = Math.min(9, Math.max(1.6, longest / 12));
   const isKnown = summary !== undefined && condition !== 'silent';
   const colours = isKnown ? coloursOf(summary, paint) : undefined;
   const dot = ({ x, y }: Vector, size: number) => {
     context.moveTo(x + size, y);
     context.arc(x, y, size, 0, 2 * Math.PI);
   };
-  context.beginPath();
-  for (const point of points) dot(point, radius);
   context.fillStyle = isKnown ? paint.green : paint.unlit;
+  const side = Math.round(1.8 * radius);
+  context.beginPath();
+  for (const point of points) {
+    if (isFar)
+      context.fillRect(Math.round(point.x - side / 2), Math.round(point.y - side / 2), side, side);
+    else dot(point, radius);
+  }
   context.fill();
   for (const [k, point] of points.entries()) {
     const colour = colours?.get(intersections[k]?.id ?? '');
@@ -144,21 +164,20 @@ const coloursOf = (summary: Summary, paint: Paint): ReadonlyMap<string, string> 
 const drawLabel = (
   context: CanvasRenderingContext2D,
   { paint }: Scene,
-  { name, summary, ageMs, condition }: ShownDistrict,
+  district: ShownDistrict,
   { x, y, width, height }: Box,
 ): void => {
   if (width < 34 || height < 2 * LABEL_PX) return;
+  const { name, condition } = district;
   const room = width - 2 * LABEL_X;
   context.textAlign = 'left';
   context.font = font(width < 100 ? 11 : 13, 650);
   context.fillStyle = condition === 'urgent' ? paint.bad : paint.text;
   context.fillText(shortened(context, name, room), x + LABEL_X, y + LABEL_PX);
   if (height < 6 * LABEL_PX) return;
-  const isSilent = condition === 'silent';
-  const text = isSilent ? `${ageText(ageMs)} old` : (summary?.plan?.id ?? '');
   context.font = font(11);
-  context.fillStyle = isSilent ? paint.warn : paint.faint;
-  context.fillText(shortened(context, text, room), x + LABEL_X, y + height - 9);
+  context.fillStyle = condition === 'silent' ? paint.warn : paint.faint;
+  context.fillText(shortened(context, captionOf(district), room), x + LABEL_X, y + height - 9);
 };
 
 /** A text without its middle, if it is too long: names often differ at their ends. */

@@ -1,11 +1,11 @@
 /** The open map of the city: its camera, its pointer and key events, and its frames. */
-import { effect } from '@preact/signals';
+import { computed, effect } from '@preact/signals';
 import { frameOf } from '../../city/centre/layout.ts';
 import type { Camera, Size, Vector } from '../../journal-model/geometry.ts';
 import { Gestures } from '../elements/gestures.ts';
 import { type Paint, paintOf } from '../elements/paint.ts';
 import { fitted, panned, zoomed } from '../views/map/camera.ts';
-import { boxOf, drawCity, type Scene } from './city-drawing.ts';
+import { boxOf, drawCity, lookOf, type Scene } from './city-drawing.ts';
 import type { CityModel } from './city-model.ts';
 
 const PAN_PX = 60;
@@ -26,6 +26,7 @@ export class CityView {
     this.#canvas = canvas;
     this.#paint = paintOf(canvas);
     this.#listen();
+    const looks = computed(() => model.shown.value.map(lookOf).join());
     this.#stops.push(
       effect(() => {
         void model.chosen.value;
@@ -33,7 +34,7 @@ export class CityView {
       }),
       effect(() => {
         // Reading the signals subscribes to them.
-        void [model.shown.value, model.places.value];
+        void [looks.value, model.places.value];
         this.#redraw();
       }),
       () => cancelAnimationFrame(this.#frame),

@@ -102,3 +102,29 @@ test.skipIf(!isThere)(
   },
   120_000,
 );
+
+test.skipIf(!isThere)(
+  'the map shows another plan of a district although nothing else changes',
+  async () => {
+    const { page, troubles } = await open(stage.browser, url);
+    const district = 'harbour';
+    const engine = new StreamEngine({
+      ...{ connection, district, keptBytesMax: 1_000_000, tell: () => {} },
+    });
+    const intersections = [0, 500].map((x) => ({ id: `x${x}`, x, y: x }));
+    engine.replace({ district, gateway: 'g', atMs: Date.now(), intersections, links: [[0, 1]] });
+    const run = (id: string) =>
+      engine.replace(summary(district, { atMs: Date.now(), plan: { id, cycleS: 80 } }));
+    const pictureWith = async (id: string) => {
+      run(id);
+      await page.locator('.district').getByText(id).waitFor();
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+      return page.locator('canvas').evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
+    };
+    run('night');
+    await page.getByRole('button', { name: district, exact: true }).click();
+    expect((await pictureWith('ferry')) === (await pictureWith('market'))).toBe(false);
+    expect(troubles).toEqual([]);
+  },
+  120_000,
+);

@@ -1,0 +1,86 @@
+/**
+ * `node dist/bench/city/centre-page.js [FOLDER]`: how long the main thread of Chromium works for a
+ * frame of the centre's page with 3,000 intersections. It counts processor time, which a busy host
+ * changes least. Pictures of the city and of a district go into the folder.
+ */
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { connect } from '@nats-io/transport-node';
+import type { Page } from 'playwright-core';
+import { launch } from '../browser.ts';
+import { MeasuredProcess } from '../processes/measured-process.ts';
+import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
+import { NatsServer } from './nats-server.ts';
+import { SimulatedCity } from './simulated-city.ts';
+
+const DISTRICTS = 100;
+const INTERSECTIONS = 3000;
+const FRAMES = 120;
+const SECONDS = 15;
+/** Until every district has sent its map. In milliseconds. */
+const SETTLE_MS = 12_000;
+
+const measure = async (page: Page, pictures: string | undefined) => {
+  const session = await page.context().newCDPSession(page);
+  await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const busyMs = async () => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN);
+  };
+  const figure = async (what: string, count: number, act: (k: number) => Promise<void>) => {
+    const totals = [await busyMs()];
+    for (let k = 0; k < count; k += 1) {
+      await act(k);
+      await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
+      totals.push(await busyMs());
+    }
+    const times = totals
+      .slice(1)
+      .map((ms, k) => ms - (totals[k] ?? 0))
+      .sort((a, b) => a - b);
+    const at = (share: number) => times[Math.round(share * (count - 1))]?.toFixed(1);
+    process.stdout.write(
+      `${what}: median ${at(0.5)} ms, 5 % to 95 % ${at(0.05)} to ${at(0.95)}, most ${at(1)}, n = ${count}\n`,
+    );
+  };
+  const { mouse } = page;
+  await figure('a second of updates', SECONDS, () => wait(980));
+  if (pictures) await page.screenshot({ path: join(pictures, 'city.png') });
+  await mouse.move(600, 450);
+  await mouse.down();
+  await figure('a frame of panning', FRAMES, (k) =>
+    mouse.move(600 + 60 * Math.sin(k / 5), 450 + 30 * Math.cos(k / 5)),
+  );
+  await mouse.up();
+  await figure('a frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
+  await mouse.click(240, 130);
+  await page.locator('[data-shown]').waitFor();
+  if (pictures) await page.screenshot({ path: join(pictures, 'district.png') });
+};
+
+const browser = await launch();
+const folder = newFolder(true);
+const [port = 0, pagePort = 0] = await freePorts(2);
+const server = new NatsServer(port, folder);
+await server.start();
+const connection = await connect({ servers: server.url });
+const city = new SimulatedCity(connection, DISTRICTS, INTERSECTIONS);
+const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
+const options = ['--nats', server.url, '--json', '--page-port', `${pagePort}`];
+const centre = new MeasuredProcess(process.execPath, [program, 'centre', ...options], () => {});
+try {
+  city.start();
+  await wait(SETTLE_MS);
+  const page = await browser.newPage({ viewport: { width: 1600, height: 900 } });
+  await page.goto(`http://127.0.0.1:${pagePort}/`);
+  await page.getByText(`${INTERSECTIONS} intersections`).waitFor();
+  await measure(page, process.argv[2]);
+} finally {
+  city.stop();
+  await browser.close();
+  await centre.kill();
+  void connection.close().catch(() => {});
+  await server.stop();
+  removeFolder(folder);
+}
