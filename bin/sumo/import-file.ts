@@ -2,6 +2,7 @@
  * Makes a district of a file, by what is in it: a SUMO network or scenario, a map of OpenStreetMap,
  * or Synchro’s UTDF.
  */
+import { basename } from 'node:path';
 import { CITY_INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { unreadable } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -11,8 +12,10 @@ import { networkText } from '../../traffic/sumo/files.ts';
 import { type ImportOptions, importNetwork } from '../../traffic/sumo/import/import-network.ts';
 import { isConfiguration, readScenario } from '../../traffic/sumo/scenario.ts';
 import { NetworkError, readSumoNetwork } from '../../traffic/sumo/sumo-network.ts';
+import { controllersOf } from '../../traffic/synchro/controllers.ts';
 import { importSynchro, type SynchroOptions } from '../../traffic/synchro/import-synchro.ts';
-import { isUtdf, SynchroError } from '../../traffic/synchro/tables.ts';
+import { isUtdf, readTables, SynchroError } from '../../traffic/synchro/tables.ts';
+import { type TimingPlan, timingPlansOf } from '../../traffic/synchro/timing-plans.ts';
 import { asOperatorError } from './errors.ts';
 import { isStreetMap, networkOfStreetMap } from './street-map.ts';
 import { utdfText } from './utdf-text.ts';
@@ -20,20 +23,28 @@ import { utdfText } from './utdf-text.ts';
 interface Wanted extends ImportOptions {
   /** The timing plan of a UTDF file. */
   readonly plan: string | undefined;
+  /** UTDF files with further plans for the same streets. */
+  readonly planFiles: readonly string[];
   readonly reach: string | undefined;
 }
 
 /** Throws `OperatorError` when nothing can be imported. */
 export const importFile = async (
   file: string,
-  { reach, plan, ...wanted }: Wanted,
+  { reach, plan, planFiles, ...wanted }: Wanted,
 ): Promise<Import> => {
   const ofCity = { ...wanted, isNumbered: true, lightsMax: CITY_INTERSECTIONS_MAX };
+  if (plan !== undefined && planFiles.length > 0) {
+    throw new OperatorError('--plan takes one plan alone: leave it out, or name one file');
+  }
   try {
     const beginning = await beginningOf(file);
     if (isUtdf(beginning)) {
-      return await importTiming(file, { ...wanted, ...(plan !== undefined && { plan }) });
+      const more = { ownId: planIdOf(file), plans: [] as TimingPlan[] };
+      for (const other of planFiles) more.plans.push(...(await plansIn(other)));
+      return await importTiming(file, { ...wanted, more, ...(plan !== undefined && { plan }) });
     }
+    if (planFiles.length > 0) throw noPlanFile(file);
     if (plan !== undefined) {
       throw new OperatorError(`--plan is for Synchro’s files, and ${file} is none; leave it out`);
     }
@@ -46,11 +57,35 @@ export const importFile = async (
     }
     return importNetwork(await readSumoNetwork(networkText(file)), ofCity);
   } catch (error) {
-    const isTheirs = [NetworkError, SumoError, SynchroError].some((kind) => error instanceof kind);
-    if (isTheirs) {
-      throw new OperatorError(`${file}: ${(error as Error).message}; nothing was imported`);
-    }
-    throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadable(file, error);
+    throw withFile(file, error);
+  }
+};
+
+const withFile = (file: string, error: unknown): unknown => {
+  if ([NetworkError, SumoError, SynchroError].some((kind) => error instanceof kind)) {
+    return new OperatorError(`${file}: ${(error as Error).message}; nothing was imported`);
+  }
+  return (error as NodeJS.ErrnoException).code === undefined ? error : unreadable(file, error);
+};
+
+const noPlanFile = (file: string) =>
+  new OperatorError(
+    `only Synchro’s files can be imported together, and ${file} is none; name one file, and the output with -o`,
+  );
+
+const planIdOf = (file: string): string =>
+  basename(file)
+    .replace(/\.csv(\.gz)?$/i, '')
+    .trim() || 'plan';
+
+const plansIn = async (file: string): Promise<TimingPlan[]> => {
+  try {
+    if (!isUtdf(await beginningOf(file))) throw noPlanFile(file);
+    const tables = readTables(await utdfText(file));
+    if (controllersOf(tables).length === 0) throw new SynchroError('it has no signals');
+    return timingPlansOf(tables, planIdOf(file));
+  } catch (error) {
+    throw withFile(file, error);
   }
 };
 

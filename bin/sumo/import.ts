@@ -31,6 +31,7 @@ export interface ImportArguments {
   readonly json?: boolean;
   readonly reach?: string;
   readonly plan?: string;
+  readonly planFiles?: readonly string[];
 }
 
 export const importCommand: DocumentedCommand = new DocumentedCommand('import')
@@ -38,6 +39,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     '<network>',
     'the network (NET.net.xml), a scenario (SCENARIO.sumocfg), which may have other signal programs, a map of OpenStreetMap (TOWN.osm), or Synchro’s data (UTDF.csv)',
   )
+  .argument('[plans...]', 'more files of Synchro for the same streets: each becomes a plan')
   .addOption(
     new Option('-o, --output <file>', 'where to write the district').default(
       '-',
@@ -70,7 +72,9 @@ two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
     ],
     exits: { 0: 'the district is written' },
   })
-  .action((network: string, options: ImportArguments) => runImport(network, options));
+  .action((network: string, planFiles: string[], options: ImportArguments) =>
+    runImport(network, { ...options, planFiles }),
+  );
 
 /** Runs the command. When it rejects with `OperatorError`, it has written nothing. */
 export const runImport = async (
@@ -92,6 +96,7 @@ export const runImport = async (
     schema,
     reach: options.reach,
     plan: options.plan,
+    planFiles: options.planFiles ?? [],
   });
   const { length: count } = made.district.intersections;
   const isCity = count > INTERSECTIONS_MAX;
@@ -159,14 +164,20 @@ const summaryOf = ({ district, warnings }: Import) => {
       merges: merges.length,
     };
   });
-  return { name: district.name, intersections: rows, links: district.links?.length ?? 0, warnings };
+  const plans = district.plans?.map(({ id, cycleS, intersections }) => ({
+    id,
+    cycleS,
+    intersections: intersections.length,
+  }));
+  const links = district.links?.length ?? 0;
+  return { name: district.name, intersections: rows, links, plans, warnings };
 };
 
 const ID_SHOWN_MAX = 40;
 const ROWS_SHOWN_MAX = 50;
 
 const report = (made: Import, output: string): string => {
-  const { name, intersections, links, warnings } = summaryOf(made);
+  const { name, intersections, links, plans = [], warnings } = summaryOf(made);
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
   const table = new Table({
     head: ['intersection', 'node', ...columns],
@@ -179,6 +190,13 @@ const report = (made: Import, output: string): string => {
   const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
   const more = hidden > 0 ? `and ${counted(hidden, 'more intersection')}\n` : '';
   const told = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
+  for (const { id, cycleS, intersections: count } of plans) {
+    const next =
+      count < intersections.length ? 'add the others before you give it hours' : 'no hours yet';
+    told.push(
+      `plan ${id}: cycle ${cycleS} s, ${count} of ${counted(intersections.length, 'intersection')}; ${next}\n`,
+    );
+  }
   const counts = [
     counted(intersections.length, 'intersection'),
     counted(links, 'link'),

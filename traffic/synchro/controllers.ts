@@ -170,7 +170,10 @@ const missing = (what: string): never => {
   throw new SynchroError(`${what}; export the file again with all timings`);
 };
 
+/** To the millisecond. */
+export const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+
 export const within = (seconds: number, cycleS: number): number => {
   const rest = ((seconds % cycleS) + cycleS) % cycleS;
-  return Math.round(rest * 1000) / 1000;
+  return rounded(rest) % cycleS;
 };

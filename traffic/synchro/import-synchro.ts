@@ -11,15 +11,17 @@ import { lampsOf, relationsOf } from './signal-groups.ts';
 import { stagingOf } from './stages.ts';
 import { type Served, streetsOf, unitsOf } from './streets.ts';
 import { readTables, SynchroError, type Tables } from './tables.ts';
-import { districtPlans } from './timing-plans.ts';
+import { districtPlans, type TimingPlan, timingPlansOf } from './timing-plans.ts';
 
 export interface SynchroOptions extends Named {
   /** The only timing plan to import. Default: the first, and of the others what fits to it. */
   readonly plan?: string;
+  /** Plans from other files of the same streets, and the id of this file’s plan if it has none. */
+  readonly more?: { readonly ownId: string; readonly plans: readonly TimingPlan[] };
 }
 
 /** Throws `SynchroError` when the file is incomplete or has no signals. */
-export const importSynchro = (text: string, { plan, ...named }: SynchroOptions): Import => {
+export const importSynchro = (text: string, { plan, more, ...named }: SynchroOptions): Import => {
   const tables = readTables(text, plan);
   const controllers = controllersOf(tables);
   if (controllers.length === 0) throw new SynchroError('it has no signals');
@@ -52,8 +54,10 @@ export const importSynchro = (text: string, { plan, ...named }: SynchroOptions):
   });
   const links = streetsOf(tables, served);
   const district = importedDistrict(named, { intersections, links });
-  if (plan !== undefined || tables.plans.length < 2) return { district, warnings };
-  const filed = districtPlans(tables, intersections);
+  if (plan !== undefined) return { district, warnings };
+  const plans = [...timingPlansOf(tables, more?.ownId ?? ''), ...(more?.plans ?? [])];
+  if (plans.length < 2) return { district, warnings };
+  const filed = districtPlans(plans, intersections);
   warnings.push(...filed.warnings);
   return { district: { ...district, plans: [...filed.plans] }, warnings };
 };

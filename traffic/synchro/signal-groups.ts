@@ -4,7 +4,7 @@
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { COMPASS, numbered } from '../sumo/import/approach-names.ts';
-import { type Controller, HEADINGS, type Movement, type Phase } from './controllers.ts';
+import { type Controller, HEADINGS, type Movement, type Phase, rounded } from './controllers.ts';
 
 type NumberedGroup = NumberedIntersection['groups'][number];
 
@@ -138,8 +138,6 @@ const walkName = ({ number }: Phase, { movements }: Controller): string => {
     .map(({ heading }) => HEADINGS[heading]);
   return along.length > 0 ? `${[...new Set(along)].sort().join('')}-ped` : `ped${number}`;
 };
-
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
 /** Whether two phases may run at once: one of each ring, on the same side of the barriers. */
 export const runTogether = (a: Phase, b: Phase): boolean =>

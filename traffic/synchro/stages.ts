@@ -4,7 +4,7 @@
  */
 import type { Program, Stage, Timetable } from '../../protocol/district/district.ts';
 import { RED_S_MIN } from '../../protocol/district/timetable.ts';
-import { type Controller, type Phase, within } from './controllers.ts';
+import { type Controller, type Phase, rounded, within } from './controllers.ts';
 import type { Lamps } from './signal-groups.ts';
 
 /** Phases that begin side by side, and when the last of them does. */
@@ -197,5 +197,3 @@ const inCycle = (green: Green, cycleS: number): Green => {
   const fromS = within(green.fromS, cycleS);
   return { ...green, fromS, untilS: rounded(fromS + green.untilS - green.fromS) };
 };
-
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;

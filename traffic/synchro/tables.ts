@@ -34,9 +34,11 @@ export interface Tables {
 
 const NEEDED = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
 const SEPARATOR = /record\s*name["']?\s*([,;\t|])/i;
+/** The header of a table in a file of its own, such as Timing.csv. */
+const SINGLE_TABLE = /^"?(planid|intid)"?[,;\t]/im;
 
 /** Whether a text begins as a UTDF file does. */
-export const isUtdf = (head: string): boolean => SEPARATOR.test(head);
+export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_TABLE.test(head);
 
 /**
  * `planWanted`: the id of the timing plan to read, if the file has several. Default: its first.

@@ -184,3 +184,52 @@ describe.skipIf(!hasScenarios).each<[Scenario, number]>([
     expect(JSON.parse(readFileSync(output, 'utf8')).expect).toBe(count);
   });
 });
+
+describe('greenwave import of several files of Synchro', () => {
+  const morning = fileURLToPath(new URL('../synchro/main-street.csv', import.meta.url));
+  const filed = readFileSync(morning, 'utf8');
+  const beside = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text);
+    return { planFiles: [join(folder, name)] };
+  };
+  const plansIn = (text: string) => (JSON.parse(text) as DistrictFile).plans ?? [];
+
+  test('makes a plan of each, with the name of its file', async () => {
+    const evening = filed
+      .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
+      .replace('Offset,2,40', 'Offset,2,55');
+    const { text, told } = await run(morning, beside('PM peak.csv', evening));
+    expect(plansIn(text)).toMatchObject([
+      { id: 'main-street', cycleS: 90, intersections: [{ offsetS: 12.5 }, { offsetS: 40 }] },
+      { id: 'PM peak', cycleS: 100, intersections: [{ offsetS: 12.5 }, { offsetS: 55 }] },
+    ]);
+    expect(told).toContain('plan PM peak: cycle 100 s, 2 of 2 intersections');
+  });
+
+  test('numbers files of one name', async () => {
+    const { text } = await run(morning, beside('main-street.csv', filed));
+    expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
+  });
+
+  test('takes a plan whose file lacks a turn', async () => {
+    const { told } = await run(
+      morning,
+      beside('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
+    );
+    expect(told).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
+  });
+
+  test('gives no street the split of another that has its phase there', async () => {
+    const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
+    const { told } = await run(morning, beside('PM.csv', swapped));
+    expect(told).toContain('timing plan PM: lacks 2: their phases serve other movements');
+  });
+
+  test.each([
+    ['PM.csv', 'PM.csv: node 1 has no BRP', filed.replace(/^BRP.*$/gm, '')],
+    ['Timing.csv', 'export all tables into one UTDF file', 'Timing Plans\nPLANID,INTID,S1,CL\n'],
+    ['town.json', 'town.json is none; name one file, and the output with -o', '{}'],
+  ])('says what is wrong with %s', async (name, message, text) => {
+    expect(await refused(morning, beside(name, text))).toContain(message);
+  });
+});

@@ -218,6 +218,34 @@ test('what the first plan lacks is in no other, or that would be in force all da
   ]);
 });
 
+test('a stage that is too short for its crossing gets time from the others, and the main street keeps its start', () => {
+  const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
+  const { district, warnings } = importSynchro(slow, { name: 'main' });
+  const [part] = district.plans?.[1]?.intersections ?? [];
+  // Filed: 15, 35.5, 12 and 27.5 from second 20. The last needs 8 + 24; the others can spare 6, 13.5 and 3.
+  expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
+  expect(part?.offsetS).toBe(21.2);
+  expect(warnings.at(-1)?.message).toContain('has other splits at 1 (4.5 s)');
+  expect(checkDistrict(district)).not.toHaveProperty('problems');
+});
+
+test('an intersection whose minimums exceed the cycle is in no plan', () => {
+  const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,60,,12,,14');
+  const { district, warnings } = importSynchro(slow, { name: 'main' });
+  expect(district.plans?.[0]?.intersections.map(({ id }) => id)).toEqual(['2']);
+  expect(warnings.at(-2)?.message).toContain('lacks 1: the cycle is too short');
+  expect(warnings.at(-1)?.message).toBe('lacks all that AM lacks');
+});
+
+test('a plan with shorter ambers has those of the first', () => {
+  const { district, warnings } = importSynchro(
+    withPlans.replace('Yellow,2,PM,3.5', 'Yellow,2,PM,3'),
+    { name: 'main' },
+  );
+  expect(district).toEqual(districtOf(withPlans));
+  expect(warnings.at(-1)?.message).toContain('longer ambers or clearances of the first plan at 2');
+});
+
 const tempe = new URL('../../../../shared/field/tempe/UTDF.csv', import.meta.url);
 if (!existsSync(tempe)) console.log(`left out: the city of Tempe, ${tempe.pathname} is absent`);
 
