@@ -2,7 +2,7 @@
  * Makes a district of a UTDF file, in which Synchro keeps streets and signal timing: one intersection
  * for each controller, with the phases, ambers, clearances, cycle and offset of the file.
  */
-import { CITY_INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { CITY_INTERSECTIONS_MAX, type Timetable } from '../../protocol/district/district.ts';
 import { timetableProblems } from '../../protocol/district/timetable.ts';
 import { type Import, importedDistrict, type Named, type Warning } from '../imported-district.ts';
 import { type Controller, controllersOf, type Movement, within } from './controllers.ts';
@@ -95,6 +95,12 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   else if (crossings) {
     warn(`the splits are too short for Walk and DontWalk of ${crossings}: red under fixed control`);
   }
+  const skipped = timetable && !problem ? skippedIn(timetable, controller, lamps) : [];
+  if (skipped.length > 0) {
+    warn(
+      `the splits are too short for the minimum green of ${skipped.join(', ')}: skipped under fixed control`,
+    );
+  }
   // Steps count from the first stage, which need not begin with the controller’s cycle.
   const offsetS = within(program.offsetS + startS, controller.cycleS);
   return {
@@ -106,6 +112,18 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
     warnings,
   };
 };
+
+/** The phases of vehicles at whose start the timetable has no green for them. */
+const skippedIn = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: Served['lamps']) =>
+  lamps.flatMap(({ group: { id, kind }, protectedBy }) =>
+    phases
+      .filter(({ number }) => kind === 'vehicle' && protectedBy.includes(number))
+      .filter(
+        ({ startS }) =>
+          !greens[id]?.some(({ fromS, untilS }) => within(startS - fromS, cycleS) < untilS - fromS),
+      )
+      .map(({ number }) => `${id} in phase ${number}`),
+  );
 
 /** The middle of the nodes. */
 const positionOf = (tables: Tables, nodes: readonly string[]): [number, number] => {

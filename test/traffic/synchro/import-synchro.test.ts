@@ -116,6 +116,13 @@ test('vehicles whose split is below their minimum green are served by stages, in
   expect(program).not.toHaveProperty('timetable');
 });
 
+test('a phase that is too short for lamps which have another green is named', () => {
+  const { warnings } = importSynchro(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
+    name: 'main',
+  });
+  expect(warnings[0]?.message).toContain('E-l in phase 1: skipped under fixed control');
+});
+
 test('a city runs it, and under fixed control to the second', async () => {
   const made = districtOf(text);
   const checked = checkDistrict({
@@ -222,7 +229,8 @@ test('a stage that is too short for its crossing gets time from the others, and 
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
   const { district, warnings } = importSynchro(slow, { name: 'main' });
   const [part] = district.plans?.[1]?.intersections ?? [];
-  // Filed: 15, 35.5, 12 and 27.5 from second 20. The last needs 8 + 24; the others can spare 6, 13.5 and 3.
+  // Filed: 15, 35.5, 12 and 27.5 from second 20.
+  // The last needs 8 + 24; the others can spare 6, 13.5 and 3.
   expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
   expect(part?.offsetS).toBe(21.2);
   expect(warnings.at(-1)?.message).toContain('has other splits at 1 (4.5 s)');
