@@ -223,8 +223,6 @@ const assertComplete = (
 /** The range of all keys that this program writes. */
 const EVERYTHING = { from: '', until: '~' };
 
-type Operation = { type: 'put'; key: string; value: string } | { type: 'del'; key: string };
-
 interface Disk {
   readonly db: Level;
   readonly confirmed: LastConfirmed;
@@ -295,30 +293,21 @@ class Writer {
   async #put(batches: readonly Batch[]): Promise<void> {
     const write = this.#lastWrite + 1;
     const head = { puts: [{ key: 'head', value: write }], removes: [] };
-    const operations = this.#operationsOf([...batches, head], write);
-    const sum = recordText({ write, value: this.#index.sum });
-    await this.#disk.db.batch([...operations, { type: 'put', key: SUM, value: sum }], {
-      sync: true,
-    });
-    await this.#disk.confirmed.note(write);
-    this.#lastWrite = write;
-  }
-
-  #operationsOf(batches: readonly Batch[], write: number): Operation[] {
-    const operations: Operation[] = [];
-    for (const { puts, removes } of batches) {
+    // As atomic as a list of operations, of which classic-level would copy each.
+    const operations = this.#disk.db.batch();
+    for (const { puts, removes } of [...batches, head]) {
       for (const { from, until } of removes) {
-        for (const key of this.#index.removeRange(from, until)) {
-          operations.push({ type: 'del', key });
-        }
+        for (const key of this.#index.removeRange(from, until)) operations.del(key);
       }
       for (const { key, value } of puts) {
         const text = recordText({ write, value });
         this.#index.put(key, text);
-        operations.push({ type: 'put', key, value: text });
+        operations.put(key, text);
       }
     }
-    return operations;
+    await operations.put(SUM, recordText({ write, value: this.#index.sum })).write({ sync: true });
+    await this.#disk.confirmed.note(write);
+    this.#lastWrite = write;
   }
 }
 
