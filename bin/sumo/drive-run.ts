@@ -89,7 +89,7 @@ export interface DriveOutcome extends CityOutcome {
   readonly warnings: readonly SumoWarning[];
   /** The name and version of SUMO: its model of emissions changes with them. */
   readonly sumo: string;
-  /** The duration of the run, and SUMO's part of it. In seconds. */
+  /** The duration of the run, and the part of it that was spent on waiting for SUMO. In seconds. */
   readonly wallS: number;
   readonly sumoS: number;
   /** The most memory that this process had, without SUMO. */
@@ -245,14 +245,18 @@ const runStreet = async (
     await city.run(originMs + (k + 0.5) * stepS * 1000);
     if (city.violations.length > 0) break;
     showChanged();
-    const beforeMs = performance.now();
-    const step = await street.step();
-    sumoMs += performance.now() - beforeMs;
+    watch.noteLeader(stepS);
+    const endMs = originMs + (k + 1) * stepS * 1000;
+    // The nodes go on while SUMO works, until they need its readings. A run ends with its last lamps.
+    const goesOn = endS !== undefined && street.timeS + stepS < endS - stepS / 2;
+    const [step, idleMs] = await Promise.all([
+      street.step(),
+      goesOn ? city.run(endMs - 1).then(() => performance.now()) : performance.now(),
+    ]);
+    sumoMs += performance.now() - idleMs;
     record.observe((k + 1) * stepS * 1000, step.sightings);
     reds.observe(nearSignals(step), (id) => shown.get(id) ?? {}, stepS);
     walks.observe(step.people, stepS);
-    watch.noteLeader(stepS);
-    const endMs = originMs + (k + 1) * stepS * 1000;
     if (log) for (const [id, read] of step.reads) log.sense(id, read, endMs);
     city.sense(step.reads, endMs);
     progress?.(street.timeS, endS);
