@@ -5,6 +5,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SumoError } from '../../traffic/sumo/error.ts';
 import { exportPrograms } from '../../traffic/sumo/export/export-programs.ts';
 import { networkText } from '../../traffic/sumo/files.ts';
+import { degreesWarnings } from '../../traffic/sumo/import/network-in-degrees.ts';
 import { programFile } from '../../traffic/sumo/program-file.ts';
 import { NetworkError, readSumoNetwork } from '../../traffic/sumo/sumo-network.ts';
 import { actuatedControllers } from '../../traffic/synchro/actuation.ts';
@@ -36,7 +37,12 @@ export const sumoExport = async (
       `${file} has no light for a program of the district (${first?.place}: ${first?.message}); name the network of the same streets`,
     );
   }
-  return { text: programFile(programs), count: programs.length, noun: 'program', warnings };
+  return {
+    text: programFile(programs),
+    count: programs.length,
+    noun: 'program',
+    warnings: [...degreesWarnings(network), ...warnings],
+  };
 };
 
 const reading = async <T>(file: string, read: () => Promise<T>): Promise<T> => {

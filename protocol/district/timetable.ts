@@ -117,14 +117,20 @@ const reportTimes = (
     if (run.isEndless) return;
     const greenS = run.untilS - run.fromS;
     if (greenS < minGreenS - ROUNDING_S) {
-      report(run.group, `is green for ${greenS} s, less than its minimum of ${minGreenS} s`);
+      report(
+        run.group,
+        `is green for ${+greenS.toFixed(3)} s, less than its minimum of ${minGreenS} s`,
+      );
     }
     if (run.amberS < amberS - ROUNDING_S) {
       report(run.group, `has ${run.amberS} s of amber, less than its ${amberS} s`);
     }
     const nextS = runs[k + 1]?.fromS ?? (runs[0]?.fromS ?? 0) + cycleS;
     if (nextS < run.untilS + run.amberS + RED_S_MIN - ROUNDING_S) {
-      report(run.group, `has no red between its amber and the green at ${nextS % cycleS} s`);
+      report(
+        run.group,
+        `has no red between its amber and the green at ${+(nextS % cycleS).toFixed(3)} s`,
+      );
     }
   });
 };

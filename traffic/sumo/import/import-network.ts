@@ -22,6 +22,7 @@ import {
 import { NetworkError, type SumoLane, type SumoNetwork } from '../sumo-network.ts';
 import { adaptiveStages } from './adaptive-stages.ts';
 import { type Light, lightsOf } from './lights.ts';
+import { degreesWarnings } from './network-in-degrees.ts';
 import { phasesInForce, stagePhases } from './phases.ts';
 import { groupSignals, pairGroups, type SignalGroup } from './signal-groups.ts';
 import { signalNumbers } from './signal-numbers.ts';
@@ -46,6 +47,7 @@ const ID_CHARACTERS_MAX = 200;
 export const importNetwork = (network: SumoNetwork, options: ImportOptions): Import => {
   const { lights, warnings } = lightsOf(network);
   if (lights.length === 0) throw new NetworkError(noLight(warnings));
+  warnings.unshift(...degreesWarnings(network));
   const { lightsMax = INTERSECTIONS_MAX } = options;
   if (lights.length > lightsMax) {
     const whole = lightsMax === INTERSECTIONS_MAX ? 'district' : 'city';

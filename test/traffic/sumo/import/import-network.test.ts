@@ -26,6 +26,14 @@ describe('importing a network', () => {
     await expect(importText(town)).rejects.toThrow('it has 1002 traffic lights, and a district');
   });
 
+  test('a network whose positions are degrees is warned of first, with the remedy', async () => {
+    const degrees = twoLights.replaceAll(/ ([xy])="([^"]+)"/g, (_, axis, metres) => {
+      return ` ${axis}="${metres / 111_000}"`;
+    });
+    expect((await importText(degrees)).warnings[0]?.message).toContain('netconvert --proj.utm');
+    expect(JSON.stringify((await importText(twoLights)).warnings)).not.toContain('degrees');
+  });
+
   test('the same network gives the same district', async () => {
     expect((await crossing()).district).toEqual((await crossing()).district);
   });
