@@ -4,6 +4,7 @@
  * (`command-line/documented-command.ts` lists them).
  */
 import { existsSync, statSync } from 'node:fs';
+import modules from 'node:module';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
 import { installed } from '../runtime/files/installation.ts';
@@ -14,6 +15,11 @@ import { VERSION } from '../runtime/version.ts';
 import { reorderArguments } from './command-line/argument-order.ts';
 import { EXITS } from './command-line/documented-command.ts';
 import { commandGroups, loadCommand } from './commands.ts';
+
+// Node.js 22 and later can keep compiled code. Their own place for it is /tmp, where others could
+// plant some; whoever may write here may change the program anyway. Where nobody may, none is kept.
+const { enableCompileCache } = modules as { enableCompileCache?: (folder: string) => unknown };
+enableCompileCache?.(installed('node_modules/.cache/greenwave'));
 
 const program = new Command('greenwave')
   .description('Runs traffic signals without a central computer')
