@@ -4,7 +4,7 @@
  * Figures are n, median, p99 and max. Only ratios within a run can be compared between machines, so
  * all systems take turns.
  */
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Command, InvalidArgumentError } from 'commander';
 import { InspectorServer } from '../bin/inspector/server.ts';
@@ -22,8 +22,10 @@ import { HashicorpRaftCluster, startRaftNode } from './peers/hashicorp-raft.ts';
 import { isInstalled, missingText, type PeerName } from './peers/installed-peers.ts';
 import { SerfCluster } from './peers/serf.ts';
 import { citySpeeds } from './processes/city-speed.ts';
+import { startDistrict } from './processes/district-start.ts';
 import type { MeasuredCluster, Rest, RestingCluster, Start } from './processes/measured-cluster.ts';
 import { durationOf, startNode } from './processes/node-start.ts';
+import { aloneSeconds, drivenSeconds } from './processes/scenario-run.ts';
 import { spreadOf, twoDigits } from './statistics.ts';
 import { stepCosts } from './step-cost.ts';
 
@@ -37,6 +39,7 @@ const PARTS = [
   'rest',
   'start',
   'cities',
+  'drive',
   'inspect',
   'lamps',
   'centre',
@@ -57,13 +60,14 @@ const partsOf = (text: string): Part[] =>
     throw new InvalidArgumentError(`Parts are ${PARTS.join(', ')}.`);
   });
 
-const { kills, loads, calls, only, compare, peers } = new Command('bench')
+const { kills, loads, calls, only, compare, peers, scenario } = new Command('bench')
   .description('Measures what agreement costs on this machine, beside what the machine can do.')
   .option('--kills <n>', 'how often the leader is killed', count, 30)
   .option('--loads <n>', 'how often throughput and starts are measured', count, 5)
   .option('--calls <n>', 'how often lamps are commanded in each way, at least', count, 20)
   .option('--only <parts>', `some of ${PARTS.join(', ')}`, partsOf, [...PARTS])
   .option('--compare <revision>', 'measure this revision, too, in turns (not lamps and failures)')
+  .option('--scenario <file>', 'a SUMO scenario for the part drive, such as RESCO’s ingolstadt7')
   .option('--no-peers', 'leave out etcd, Serf and hashicorp/raft')
   .parse()
   .opts<{
@@ -73,6 +77,7 @@ const { kills, loads, calls, only, compare, peers } = new Command('bench')
     only: Part[];
     compare?: string;
     peers: boolean;
+    scenario?: string;
   }>();
 
 const port = 40_000 + (process.pid % 9000);
@@ -101,6 +106,7 @@ const installed = <Name extends PeerName>(...names: readonly Name[]): Name[] => 
 };
 
 const table = new FigureTable();
+const remarks: string[] = [];
 const figure = (what: string, unit: string, values: readonly number[], goal?: string) =>
   table.add([what, unit], values, goal);
 
@@ -303,6 +309,31 @@ const starts = async () => {
   table.addEach(['greenwave --version', 'ms'], versions, (ms) => ms, '150');
 };
 
+const districtStarts = async () => {
+  const durations = noSamples<number>(revisions);
+  for (let run = 0; run < loads; run++) {
+    for (const { name, dist } of revisions) durations.get(name)?.push(await startDistrict(dist));
+  }
+  table.addEach(['greenwave up, until lamps and a leader', 'ms'], durations, (ms) => ms, '3,000');
+};
+
+const DRIVES = 3;
+
+const drive = async () => {
+  if (scenario === undefined) {
+    remarks.push('no SUMO scenario was driven: name one with --scenario');
+    return;
+  }
+  note(`${scenario} …`);
+  const durations = noSamples<number>([...revisions, { name: 'SUMO alone' }]);
+  for (let run = 0; run < DRIVES; run++) {
+    for (const { name, dist } of revisions)
+      durations.get(name)?.push(drivenSeconds(dist, scenario));
+    durations.get('SUMO alone')?.push(aloneSeconds(scenario));
+  }
+  table.addEach([`greenwave drive ${basename(scenario)}`, 's'], durations, (seconds) => seconds);
+};
+
 /** Simulated cities, on one core. */
 const cities = async () => {
   note('cities …');
@@ -428,8 +459,12 @@ const parts: Record<Part, () => Promise<void>> = {
     await atRest(5, ['etcd', 'Serf']);
     await atRest(16, []);
   },
-  start: starts,
+  start: async () => {
+    await starts();
+    await districtStarts();
+  },
   cities,
+  drive,
   inspect: inspection,
   lamps,
   centre,
@@ -437,5 +472,5 @@ const parts: Record<Part, () => Promise<void>> = {
 };
 for (const part of PARTS) if (only.includes(part)) await parts[part]();
 
-process.stdout.write(`${table.text([...missing].map(missingText))}\n`);
+process.stdout.write(`${table.text([...remarks, ...[...missing].map(missingText)])}\n`);
 process.exit(0);
