@@ -2,7 +2,7 @@
  * One node: starts its effects and its machines, and goes to fail-safe when any of them fails. Only
  * this machine knows the others; they communicate through events alone.
  */
-import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
+import { type AnyStateMachine, emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
@@ -65,6 +65,15 @@ export const interpretMachines = (): void => {
 
 /** Whether nodes may take shortcuts that change no result: until `interpretMachines` is called. */
 export const isCompiled = (): boolean => !isInterpreted;
+
+/**
+ * Lets one of the machines of a node, or a changed copy of it, be stepped as in a node. Other charts
+ * are left as they are, because they may have what cannot be compiled.
+ */
+export const steppedAsInNode = <Machine extends AnyStateMachine>(machine: Machine): Machine => {
+  const isConcern = Object.values(concerns).some(({ config }) => config === machine.config);
+  return isConcern && isCompiled() ? compiled(machine) : machine;
+};
 
 /** What a node gets at its start. */
 export interface NodeInput {

@@ -23,7 +23,9 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { complain } from '../../runtime/io/live-output.ts';
 import { assertOperator, type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
+import { chooseSteps } from '../../runtime/machine-steps.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import { newIncarnation, newStoreId } from '../../runtime/store/level-store.ts';
 import type { Keyring } from '../../transport/keyring.ts';
@@ -123,6 +125,7 @@ const observe = async (
     fail = reject;
   });
   failed.catch(() => {});
+  chooseSteps({ report: complain });
   const node = createNode({
     id: `operator-${newStoreId()}`,
     // An observer serves no intersection, and it takes the description of the district from the

@@ -12,6 +12,7 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
+import { steppedAsInNode } from '../../machines/node.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
 import type { Normalise } from './context-normal-form.ts';
@@ -65,7 +66,7 @@ export class PureMachine {
   #effects: Effect[] = [];
 
   constructor(machine: AnyStateMachine, erase?: Normalise) {
-    this.#machine = machine;
+    this.#machine = steppedAsInNode(machine);
     this.#normalise = erase;
   }
 

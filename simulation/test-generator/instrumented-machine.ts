@@ -14,6 +14,7 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
+import { steppedAsInNode } from '../../machines/node.ts';
 import { guardText, type TransitionElement, transitionsOf } from './chart-elements.ts';
 
 /** An effect that a step asks for, in order. */
@@ -64,7 +65,7 @@ export class InstrumentedMachine {
 
   /** With `isInstrumented: false` nothing is recorded, and the machine is used as it is. */
   constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
-    this.machine = isInstrumented ? machine.provide({}) : machine;
+    this.machine = steppedAsInNode(isInstrumented ? machine.provide({}) : machine);
     this.transitions = transitionsOf(this.machine);
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));
     this.targets = new Map(this.transitions.flatMap(({ name, to }) => (to ? [[name, to]] : [])));

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { createActor, createMachine, fromCallback } from 'xstate';
+import { concerns, steppedAsInNode } from '../../machines/node.ts';
 import { compiled } from '../../stepper/compiled-machine.ts';
 
 describe('a machine is refused by the name of what it has', () => {
@@ -20,6 +21,15 @@ test('a machine stays the same object, and is compiled once', () => {
   expect(compiled(machine)).toBe(machine);
   const { transition } = machine;
   expect(compiled(machine).transition).toBe(transition);
+});
+
+test('tools compile copies of a node’s machines, and leave those of users to XState', () => {
+  const ofUser = createMachine({ id: 'election' });
+  const byXState = ofUser.transition;
+  expect(steppedAsInNode(ofUser).transition).toBe(byXState);
+  const copy = concerns.election.provide({});
+  const { transition } = copy;
+  expect(steppedAsInNode(copy).transition).not.toBe(transition);
 });
 
 test('a guard that throws is named with its state and event', () => {
