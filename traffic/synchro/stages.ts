@@ -137,7 +137,19 @@ const greensOf = (
     Math.max(phase.amberS, isWalk ? 0 : group.amberS) -
     Math.max(phase.redClearanceS, group.redClearanceS) -
     (isWalk ? phase.leaveS : 0);
-  const safe = own.map((phase) => green(phase, [0, greenS(phase)]));
+  const isShort = (phase: Phase) => greenS(phase) < group.minGreenS - 1e-6;
+  /** An overlap stays green into its next phase where one of the two is too short alone. */
+  const goesOn = (phase: Phase) =>
+    own.some(
+      (next) =>
+        next !== phase &&
+        within(phase.startS + phase.splitS, cycleS) === next.startS &&
+        (isShort(phase) || isShort(next)),
+    );
+  const apart = own
+    .toSorted((a, b) => a.startS - b.startS)
+    .map((phase) => green(phase, [0, goesOn(phase) ? phase.splitS : greenS(phase)]));
+  const safe = own.some(goesOn) ? joined(apart, group.amberS, cycleS) : apart;
   const yielding = others.flatMap((phase) =>
     // The time of its own phase, with amber and clearance, is not for yielding.
     without(

@@ -116,6 +116,12 @@ test('vehicles whose split is below their minimum green are served by stages, in
   expect(program).not.toHaveProperty('timetable');
 });
 
+test('an overlap stays green into a phase that is too short for its minimum green alone', () => {
+  const overlap = text.replace(/^Phase1,1,.*/m, 'Phase1,1,3,8,,7,4,,5,2,2,1,6\nPhase2,1,,,,,,,,,3');
+  const greens = districtOf(overlap).intersections[0]?.programs?.[0]?.timetable?.greens;
+  expect(greens?.['W-r']).toEqual([{ fromS: 13, untilS: 57.5 }]);
+});
+
 test('a phase that is too short for lamps which have another green is named', () => {
   const { warnings } = importSynchro(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
     name: 'main',
