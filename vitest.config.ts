@@ -51,6 +51,7 @@ export default defineConfig({
         test: {
           ...limits,
           name: 'virtual',
+          setupFiles: 'test/by-stepper.ts',
           include: ['test/**/*.test.ts'],
           exclude: [...smoke, ...processes, ...alone, ...network],
           maxWorkers: 2,

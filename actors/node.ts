@@ -6,7 +6,8 @@
 import { createActor, type InspectionEvent } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
-import { concerns, isCompiled, nodeMachine } from '../machines/node.ts';
+import { concerns, nodeMachine } from '../machines/node.ts';
+import { isCompiled } from '../machines/steps.ts';
 import type { Stored } from '../machines/stored-state.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';

@@ -2,13 +2,12 @@
  * One node: starts its effects and its machines, and goes to fail-safe when any of them fails. Only
  * this machine knows the others; they communicate through events alone.
  */
-import { type AnyStateMachine, emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
+import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
 import type { FiledPlan } from '../protocol/district/plan.ts';
 import type { Contract, Timing } from '../protocol/district/timing.ts';
-import { compiled, interpreted } from '../stepper/compiled-machine.ts';
 import { contractMachine } from './consensus/contract.ts';
 import { electionMachine } from './consensus/election.ts';
 import { electorateMachine } from './consensus/electorate.ts';
@@ -29,51 +28,32 @@ import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
 import { witnessMachine } from './shared-intersection/witness.ts';
 import { phasesMachine } from './signal-control/phases.ts';
+import { concern } from './steps.ts';
 import type { Stored } from './stored-state.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
 
 /** The machines of a node, in the order in which they receive an event. */
 export const concerns = {
-  contract: compiled(contractMachine),
-  membership: compiled(membershipMachine),
-  genesis: compiled(genesisMachine),
-  merge: compiled(mergeMachine),
-  detector: compiled(detectorMachine),
-  election: compiled(electionMachine),
-  replica: compiled(replicaMachine),
-  lease: compiled(leaseMachine),
-  enrolment: compiled(enrolmentMachine),
-  electorate: compiled(electorateMachine),
-  timekeeper: compiled(timekeeperMachine),
-  coordination: compiled(coordinationMachine),
-  orders: compiled(ordersMachine),
-  demand: compiled(demandMachine),
-  schedule: compiled(scheduleMachine),
-  holder: compiled(holderMachine),
-  arrivals: compiled(arrivalsMachine),
-  phases: compiled(phasesMachine),
-  witness: compiled(witnessMachine),
+  contract: concern(contractMachine),
+  membership: concern(membershipMachine),
+  genesis: concern(genesisMachine),
+  merge: concern(mergeMachine),
+  detector: concern(detectorMachine),
+  election: concern(electionMachine),
+  replica: concern(replicaMachine),
+  lease: concern(leaseMachine),
+  enrolment: concern(enrolmentMachine),
+  electorate: concern(electorateMachine),
+  timekeeper: concern(timekeeperMachine),
+  coordination: concern(coordinationMachine),
+  orders: concern(ordersMachine),
+  demand: concern(demandMachine),
+  schedule: concern(scheduleMachine),
+  holder: concern(holderMachine),
+  arrivals: concern(arrivalsMachine),
+  phases: concern(phasesMachine),
+  witness: concern(witnessMachine),
 } as const;
-
-let isInterpreted = false;
-
-/** Lets XState's own interpreter step the machines of this process, which takes longer. */
-export const interpretMachines = (): void => {
-  isInterpreted = true;
-  for (const machine of Object.values(concerns)) interpreted(machine);
-};
-
-/** Whether nodes may take shortcuts that change no result: until `interpretMachines` is called. */
-export const isCompiled = (): boolean => !isInterpreted;
-
-/**
- * Lets one of the machines of a node, or a changed copy of it, be stepped as in a node. Other charts
- * are left as they are, because they may have what cannot be compiled.
- */
-export const steppedAsInNode = <Machine extends AnyStateMachine>(machine: Machine): Machine => {
-  const isConcern = Object.values(concerns).some(({ config }) => config === machine.config);
-  return isConcern && isCompiled() ? compiled(machine) : machine;
-};
 
 /** What a node gets at its start. */
 export interface NodeInput {

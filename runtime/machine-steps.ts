@@ -4,7 +4,9 @@
  * the versions that they were compared with alone.
  */
 import { createRequire } from 'node:module';
-import { interpretMachines } from '../machines/node.ts';
+// It compiles the machines, also for commands that run no whole node.
+import '../machines/node.ts';
+import { interpretMachines } from '../machines/steps.ts';
 
 /** The versions of XState whose every step was compared with ours. */
 const COMPARED = /^5\.33\./;

@@ -1,4 +1,5 @@
 /** Lets XState's own interpreter step all machines in the tests that begin with this file. */
-import { interpretMachines } from '../machines/node.ts';
+import '../machines/node.ts';
+import { interpretMachines } from '../machines/steps.ts';
 
 interpretMachines();

@@ -12,7 +12,7 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
-import { steppedAsInNode } from '../../machines/node.ts';
+import { steppedAsInNode } from '../../machines/steps.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
 import type { Normalise } from './context-normal-form.ts';

@@ -14,7 +14,7 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
-import { steppedAsInNode } from '../../machines/node.ts';
+import { steppedAsInNode } from '../../machines/steps.ts';
 import { guardText, type TransitionElement, transitionsOf } from './chart-elements.ts';
 
 /** An effect that a step asks for, in order. */

@@ -10,7 +10,6 @@ import {
   type SnapshotFrom,
   transition,
 } from 'xstate';
-import { steppedAsInNode } from '../../machines/node.ts';
 import type { Emitted, Message, Only } from '../../protocol/cluster/event.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
@@ -45,7 +44,7 @@ export class Play<M extends AnyStateMachine> {
   #said: Emitted[] = [];
 
   constructor(machine: M, input: InputFrom<M>, { nowMs = 0, lateMs = () => 0 }: PlayOptions = {}) {
-    this.#machine = steppedAsInNode(machine);
+    this.#machine = machine;
     this.#lateMs = lateMs;
     this.nowMs = nowMs;
     const [snapshot, actions] = initialTransition(machine, input);

@@ -1,6 +1,7 @@
 /** By what a process steps its machines. */
 import { afterEach, expect, test } from 'vitest';
-import { concerns, interpretMachines } from '../../machines/node.ts';
+import { concerns } from '../../machines/node.ts';
+import { interpretMachines, isCompiled } from '../../machines/steps.ts';
 import { chooseSteps } from '../../runtime/machine-steps.ts';
 import { compiled } from '../../stepper/compiled-machine.ts';
 
@@ -22,8 +23,10 @@ test('XState’s interpreter takes over when it is asked for, without a word', (
   const report = (message: string) => void reports.push(message);
   chooseSteps({ report });
   expect(areCompiled()).toEqual(all(true));
+  expect(isCompiled()).toBe(true);
   chooseSteps({ reference: true, report });
   expect(areCompiled()).toEqual(all(false));
+  expect(isCompiled()).toBe(false);
   expect(reports).toEqual([]);
 });
 

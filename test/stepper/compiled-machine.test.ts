@@ -2,7 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { createActor, createMachine, fromCallback } from 'xstate';
-import { concerns, steppedAsInNode } from '../../machines/node.ts';
+import { concerns } from '../../machines/node.ts';
+import { steppedAsInNode } from '../../machines/steps.ts';
 import { compiled } from '../../stepper/compiled-machine.ts';
 
 describe('a machine is refused by the name of what it has', () => {
