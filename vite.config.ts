@@ -40,7 +40,12 @@ const minifiedAgain = () => ({
   async generateBundle(_: unknown, files: Record<string, { type: string; code?: string }>) {
     for (const file of Object.values(files)) {
       if (file.type !== 'chunk' || file.code === undefined) continue;
-      const options = { module: true, ecma: 2020, compress: { passes: 3 } } as const;
+      // With constants on the right, as they are written, comparisons compress better.
+      const options = {
+        module: true,
+        ecma: 2020,
+        compress: { passes: 3, lhs_constants: false },
+      } as const;
       file.code = (await minify(file.code, options)).code ?? file.code;
     }
   },
@@ -55,7 +60,12 @@ const manualPureFunctions = [
 const output = { comments: { legal: true, annotation: false, jsdoc: false } };
 
 /** The city has no signals. In views, reading a property subscribes to it: such reads must stay. */
-const cityTreeshake = { manualPureFunctions, propertyReadSideEffects: false as const };
+const cityTreeshake = {
+  manualPureFunctions,
+  propertyReadSideEffects: false as const,
+  // Modules of which nothing is used are left out with their tables.
+  moduleSideEffects: false,
+};
 
 export default defineConfig(({ mode }) => ({
   root: at('visualizer'),

@@ -44,17 +44,8 @@ export const schemaCheck = <S extends TSchema>(schema: S): SchemaCheck<Static<S>
 
 type Test = (value: unknown) => boolean;
 
-/** Large schemas, such as that of an intersection, are part of many others. */
-const made = new WeakMap<Demands, Test>();
-
 const testOf = (schema: Schema): Test => {
   if (typeof schema === 'boolean') return () => schema;
-  const test = made.get(schema) ?? newTest(schema);
-  made.set(schema, test);
-  return test;
-};
-
-const newTest = (schema: Demands): Test => {
   const { type, ...others } = schema;
   const form = type === undefined ? FORMLESS : FORMS[type];
   if (!form) throw new Error(`the type ${type} of a schema cannot be checked`);

@@ -12,6 +12,7 @@ import { volatileStore } from '../../actors/storage.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { stateAfter } from '../../machines/replicated-state/apply-command.ts';
+import { decode } from '../../protocol/cluster/codec.ts';
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { type Command, isOperators, type State } from '../../protocol/cluster/log-commands.ts';
 import {
@@ -127,6 +128,7 @@ const observe = async (
   failed.catch(() => {});
   chooseSteps({ report: complain });
   const node = createNode({
+    decode,
     id: `operator-${newStoreId()}`,
     // An observer serves no intersection, and it takes the description of the district from the
     // log.

@@ -11,8 +11,9 @@ import { Type } from '../schema.ts';
 import { schemaCheck, schemaTest } from '../schema-check.ts';
 import { entriesText } from './entries-text.ts';
 import { type Heard, type Message, type MessageType, messages } from './event.ts';
-import { findJsonFault, isUtf8 } from './json-check.ts';
+import { findJsonFault } from './json-check.ts';
 import { nameSchema } from './log-commands.ts';
+import { isUtf8 } from './utf8-check.ts';
 
 export const PROTOCOL_VERSION = 1;
 
@@ -151,13 +152,17 @@ const complain: Complain = (schema, value) => {
 };
 
 /** The message, or why it is invalid. Never throws, whatever the bytes are. */
-export const decode = (bytes: Uint8Array): Decoded => decodeWith(bytes, complain);
+export const decode = (bytes: Uint8Array): Decoded => decodeWith(bytes, complain, parseWarily);
 
-/** The same, without the place and the reason in what is refused. The page loads less for it. */
-export const decodeBriefly = (bytes: Uint8Array): Decoded => decodeWith(bytes, () => '');
+/**
+ * The same for simulated networks, where no stranger sends: it refuses the same messages, but not as
+ * cheaply, and without place and reason. The page loads less for it.
+ */
+export const decodeBriefly = (bytes: Uint8Array): Decoded => decodeWith(bytes, () => '', parseText);
 
-const decodeWith = (bytes: Uint8Array, why: Complain): Decoded => {
-  const parsed = parse(bytes);
+const decodeWith = (bytes: Uint8Array, why: Complain, parse: (text: string) => Parsed): Decoded => {
+  const text = decoder.decode(bytes);
+  const parsed: Parsed = isUtf8(text, bytes) ? parse(text) : { strange: 'not JSON' };
   if ('strange' in parsed) return malformed(parsed.strange, () => STRANGE[parsed.strange]);
   const { value } = parsed;
   if (!isHeader(value)) {
@@ -191,17 +196,15 @@ let wary = 0;
 
 type Parsed = { readonly value: unknown } | { readonly strange: Strange };
 
-const parse = (bytes: Uint8Array): Parsed => {
-  const text = decoder.decode(bytes);
-  if (!isUtf8(text, bytes)) return { strange: 'not JSON' };
+const parseWarily = (text: string): Parsed => {
   const strange = wary > 0 ? findJsonFault(text, DEPTH_MAX) : undefined;
   if (wary > 0) wary -= 1;
-  const parsed = strange === undefined ? parseText(text) : { strange };
+  const parsed = strange === undefined ? parseText(text, findJsonFault) : { strange };
   if ('strange' in parsed && parsed.strange !== 'prototype') wary = WARY_COUNT;
   return parsed;
 };
 
-const parseText = (text: string): Parsed => {
+const parseText = (text: string, findFault?: typeof findJsonFault): Parsed => {
   // Without this the engine would record a stack trace.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -211,7 +214,7 @@ const parseText = (text: string): Parsed => {
     return strange === undefined ? { value } : { strange };
   } catch {
     // The same result as when the text is checked first.
-    return { strange: findJsonFault(text, DEPTH_MAX) ?? 'not JSON' };
+    return { strange: findFault?.(text, DEPTH_MAX) ?? 'not JSON' };
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }

@@ -2,7 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode } from '../../../protocol/cluster/codec.ts';
-import { findJsonFault, isUtf8 } from '../../../protocol/cluster/json-check.ts';
+import { findJsonFault } from '../../../protocol/cluster/json-check.ts';
+import { isUtf8 } from '../../../protocol/cluster/utf8-check.ts';
 
 const parses = (text: string): boolean => {
   try {
