@@ -25,7 +25,7 @@ export const decodeOnce = (bytes: Uint8Array): Decoded => {
   const known = decoded.get(bytes);
   if (known) return known;
   const fresh = withSharedEntries(decodeBriefly(bytes));
-  if ('message' in fresh) freeze(fresh.message);
+  freeze(fresh);
   decoded.set(bytes, fresh);
   return fresh;
 };
