@@ -17,9 +17,14 @@ export const canonicalJson = (value: unknown): string => {
 
 /** 16 hexadecimal digits that are equal for equal JSON values. */
 export const digestOf = (value: unknown): string => {
-  let hash = 0xcbf29ce484222325n;
+  // In halves, because a BigInt for each byte is slow. The prime is 2^40 + 0x1b3.
+  let high = 0xcbf29ce4;
+  let low = 0x84222325;
   for (const byte of new TextEncoder().encode(canonicalJson(value))) {
-    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+    const mixed = (low ^ byte) >>> 0;
+    const product = mixed * 0x1b3;
+    high = (high * 0x1b3 + (mixed << 8) + Math.floor(product / 2 ** 32)) >>> 0;
+    low = product >>> 0;
   }
-  return hash.toString(16).padStart(16, '0');
+  return [high, low].map((half) => half.toString(16).padStart(8, '0')).join('');
 };

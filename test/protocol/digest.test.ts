@@ -17,9 +17,16 @@ test.each([
 });
 
 test('a digest is FNV-1a of 64 bits over the canonical JSON', () => {
-  // FNV-1a 64 of the byte "1" (0x31): (offset basis xor 0x31) times the prime.
-  const expected = BigInt.asUintN(64, (0xcbf29ce484222325n ^ 0x31n) * 0x100000001b3n);
-  expect(digestOf(1)).toBe(expected.toString(16).padStart(16, '0'));
+  const drawn = Array.from({ length: 100 }, (_, seed) => example(seeded(seed), intersectionSchema));
+  for (const value of [1, 'é☃', ...drawn]) {
+    const expected = new TextEncoder()
+      .encode(canonicalJson(value))
+      .reduce(
+        (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n),
+        0xcbf29ce484222325n,
+      );
+    expect(digestOf(value)).toBe(expected.toString(16).padStart(16, '0'));
+  }
 });
 
 test('equal values have equal digests, and different ones differ', () => {
