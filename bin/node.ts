@@ -40,6 +40,7 @@ import {
   wholeNumber,
 } from './command-line/options.ts';
 import { onStopSignal, startGreenwave } from './command-line/process-io.ts';
+import { isReleased } from './command-line/supervised.ts';
 import { eventLogFolder, recordNode } from './event-log/cabinet-recorders.ts';
 
 /**
@@ -156,6 +157,7 @@ const runUntilStopped = async (
   const shown = ({ type: _, ...line }: LampsShowing) =>
     journal({ ...line, node: id, kind: 'lamps' });
   const { clock, through } = openFaultChannel(id);
+  if (!(await isReleased(ended))) return;
   const { keyFile, insecure, port: tcpPort, data, inspect } = options;
   const eventLog = recordNode(id, intersection, {
     district,

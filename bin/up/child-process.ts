@@ -105,7 +105,7 @@ export const stopChild = (child: ChildProcess | undefined, limitMs: number): Pro
 
 /** Stops all children when this process exits by itself, also at a second Ctrl-C. */
 export const stopWithParent = (children: ReadonlyMap<string, ChildProcess>): void => {
-  // Before other listeners, because one of them ends this process at once (`greenwave.ts`).
+  // Before other listeners, because one of them ends this process at once (`program.ts`).
   process.prependOnceListener('exit', () => {
     for (const child of children.values()) child.kill('SIGTERM');
   });

@@ -63,7 +63,7 @@ export const setUpSumo = async (
 /** The file exists for as long as this process, which may end at any time. */
 const written = ({ file, roads }: SumoScenario): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-sumo-'));
-  // Before other listeners, because one of them ends this process at once (`greenwave.ts`).
+  // Before other listeners, because one of them ends this process at once (`program.ts`).
   process.prependOnceListener('exit', () => rmSync(folder, { recursive: true, force: true }));
   const name = basename(file, '.sumocfg').replaceAll(/\s/g, '-');
   const path = join(folder, `${name}.json`);

@@ -14,6 +14,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { journalNotice, livePrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../command-line/process-io.ts';
+import { releaseChild } from '../command-line/supervised.ts';
 import { metricsEndpoints } from '../metrics/endpoints.ts';
 import { newToken, offerPage } from '../page/page-server.ts';
 import { PageStream } from '../page/page-stream.ts';
@@ -134,6 +135,7 @@ export class Supervisor {
       throw error;
     }
     this.#start('lamps', lampsArguments(this.#place(), this.#options));
+    for (const node of nodes) this.#startNode(node);
     const { for: limitS, supervisor } = this.#options;
     const gateway =
       supervisor === undefined
@@ -145,7 +147,7 @@ export class Supervisor {
     await stopped;
     clearTimeout(limit);
     await Promise.all([gateway?.stop(), this.#traffic?.end(), this.#stopAll()]);
-    this.#screen.close();
+    await this.#screen.close();
     server?.close();
     if (this.#options.data === undefined) rmSync(this.#data, { recursive: true, force: true });
     return this.#report();
@@ -154,6 +156,7 @@ export class Supervisor {
   #startNode(node: string): void {
     if (this.#children.has(node)) return;
     this.#start(node, nodeArguments(node, this.#place(), this.#options));
+    if (this.#hasLamps) releaseChild(this.#children.get(node));
     this.#network.started(node);
     this.#revival.started(node);
   }
@@ -194,11 +197,11 @@ export class Supervisor {
     this.#see(line);
     this.#traffic?.hear(line);
     this.#network.hear(line);
-    // The lamp driver starts first: a node without one would report its lamps as lost.
+    // Nodes load beside the lamp driver and wait for it: they would report their lamps as lost.
     if (line.kind === 'lamps' && !this.#hasLamps) {
       this.#hasLamps = true;
       this.#traffic?.begin();
-      for (const node of this.#district.intersections.flatMap(nodesOf)) this.#startNode(node);
+      for (const [name, child] of this.#children) if (name !== 'lamps') releaseChild(child);
     }
   }
 

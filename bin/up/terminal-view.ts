@@ -3,7 +3,7 @@
  * the output is no terminal.
  */
 import Table from 'cli-table3';
-import { createLogUpdate } from 'log-update';
+import type { createLogUpdate } from 'log-update';
 import pc from 'picocolors';
 import { type NodeView, roleOf } from '../../journal-model/district-view.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -50,7 +50,7 @@ export interface TerminalView {
   /** Shows what the program itself is doing. */
   note(text: string): void;
   summary(summary: Told): string;
-  close(): void;
+  close(): Promise<void> | void;
 }
 
 export const createTerminalView = (
@@ -86,33 +86,42 @@ const plainScreen = (state: TerminalState, print: (line: string) => void): Termi
 
 const liveScreen = (state: TerminalState): TerminalView => {
   const screen = new Screen();
-  // It would show and hide the cursor by itself, and wait for the terminal to do so.
-  const draw = createLogUpdate(screen, { showCursor: true });
+  let draw: ReturnType<typeof createLogUpdate> | undefined;
+  let loading: Promise<void> | undefined;
+  /** It takes as long as the start of a node, so it waits until there is something to show. */
+  const load = async () => {
+    // It would show and hide the cursor by itself, and wait for the terminal to do so.
+    draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
+    redraw();
+  };
   const showCursor = () => void screen.write('\u001B[?25h');
   screen.write('\u001B[?25l');
-  // Before other listeners, because one of them ends this process at once (`greenwave.ts`).
+  // Before other listeners, because one of them ends this process at once (`program.ts`).
   process.prependOnceListener('exit', showCursor);
   const recent: string[] = [];
   const lineText = teller();
   const add = (text: string) => {
+    loading ??= load();
     recent.push(text);
     if (recent.length > RECENT_LINES) recent.shift();
   };
   const redraw = () => {
-    if (screen.isReady) draw([table(state), ...recent, pc.dim(LEGEND)].join('\n'));
+    if (screen.isReady) draw?.([table(state), ...recent, pc.dim(LEGEND)].join('\n'));
   };
   const timer = setInterval(redraw, REDRAW_MS);
   return {
     tell: (line) => {
+      if (line.kind === 'lamps') loading ??= load();
       const text = lineText(line);
       if (text !== undefined) add(text);
     },
     note: add,
     summary: summaryText,
-    close: () => {
+    close: async () => {
       clearInterval(timer);
+      await loading;
       redraw();
-      draw.done();
+      draw?.done();
       showCursor();
     },
   };

@@ -52,6 +52,8 @@ test('the shipped arterial of six runs, prints nothing but journal lines, and st
   expect(up.rubbish).toEqual([]);
   const last = up.lines.at(-1);
   expect(last).toMatchObject({ kind: 'summary', unsafe: 0, nodes: 6, largestView: 6 });
+  // The nodes have waited for the lamp driver.
+  expect(up.findFact('lamps.lost')).toBeUndefined();
   // Vehicles drive, and every node receives sensor readings.
   expect(last).toMatchObject({ traffic: { came: expect.any(Number) } });
   expect(up.lines.filter(({ kind }) => kind === 'roads')).toHaveLength(1);
@@ -63,6 +65,19 @@ test('the shipped arterial of six runs, prints nothing but journal lines, and st
   );
   expect(new Set(sighted).size).toBe(6);
 }, 90_000);
+
+test.skipIf(process.platform !== 'linux')(
+  'nodes whose lamp driver cannot start never begin, and end at once',
+  async () => {
+    const file = bench.file('crossroads.json', crossroads(2, discoveryPort(7)));
+    const driver = bench.start('lamps', file, '--json');
+    await driver.until('lamps', () => driver.lines.some(({ kind }) => kind === 'lamps'));
+    const up = bench.start('up', file, '--json', '--no-traffic');
+    expect(await up.ended()).toBe(2);
+    expect(up.lines.filter(({ kind }) => kind === 'fact' || kind === 'state')).toEqual([]);
+    expect(processesWith(file)).toEqual([`${driver.pid}`]);
+  },
+);
 
 const scenarios = new URL('../../../shared/scenarios/', import.meta.url);
 const isThere = existsSync(fileURLToPath(scenarios));
