@@ -26,15 +26,18 @@ export const buildRevision = (revision: string): OtherRevision => {
   try {
     symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
     const run = (program: string, args: readonly string[], output: 'ignore' | number) =>
-      execFileSync(process.execPath, [join(ROOT, 'node_modules', program), ...args], {
+      execFileSync(process.execPath, [program, ...args], {
         cwd: folder,
         stdio: ['ignore', output, 'inherit'],
       });
     // The compiler complains on its standard output, and that of this process is for the table.
-    run('typescript/bin/tsc', ['-p', 'tsconfig.build.json'], process.stderr.fd);
-    // Older revisions run their commands from single modules.
+    run('node_modules/typescript/bin/tsc', ['-p', 'tsconfig.build.json'], process.stderr.fd);
+    // Older revisions run their commands from single modules, and keep no compiled code.
     const bundling = 'rolldown.config.ts';
-    if (existsSync(join(folder, bundling))) run('rolldown/bin/cli.mjs', ['-c', bundling], 'ignore');
+    const has = (file: string) => existsSync(join(folder, file));
+    if (has(bundling)) run('node_modules/rolldown/bin/cli.mjs', ['-c', bundling], 'ignore');
+    const caching = 'dist/bin/fill-code-cache.js';
+    if (has(caching)) run(caching, [], 'ignore');
   } catch (error) {
     remove();
     throw error;

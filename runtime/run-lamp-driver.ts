@@ -100,7 +100,7 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
     fail: (reason) => {
       for (const driver of driversOf(cabinets)) throwingLater(driver.fail.bind(driver))(reason);
       // If the process ends now, lamps that flash must not stay dark. Before other listeners, because
-      // one of them ends this process at once (`greenwave.ts`).
+      // one of them ends this process at once (`program.ts`).
       process.off('exit', close).prependOnceListener('exit', close);
     },
     end: async () => {

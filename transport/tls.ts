@@ -8,9 +8,12 @@
  * or accepted.
  */
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
-import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import type { SharedKeys } from './keyring.ts';
 import { HANDSHAKE_MS_MAX } from './limits.ts';
+
+/** Loaded with the first key: a node without keys saves its time and memory. */
+const tls = () => process.getBuiltinModule('node:tls');
 
 const suite = {
   minVersion: 'TLSv1.3',
@@ -23,7 +26,7 @@ const suite = {
  * key too.
  */
 export const wrapInTls = (socket: Socket, keys: SharedKeys): TLSSocket =>
-  connect({
+  tls().connect({
     ...suite,
     socket,
     pskCallback: () => keys.current,
@@ -48,7 +51,7 @@ export const createTcpServer = (
 ): Server =>
   keys === undefined
     ? createPlainServer(options, joined)
-    : createTlsServer(
+    : tls().createServer(
         {
           ...suite,
           ...options,

@@ -1,7 +1,9 @@
 /** Where the files that come with Greenwave are, from its sources and from what is built of them. */
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+
+// It is loaded first of all, and an `import` of a module of Node.js would load all that it can load.
+const { existsSync } = process.getBuiltinModule('node:fs');
+const { dirname, join } = process.getBuiltinModule('node:path');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 const folderOf = (file: string): string => {
   const folder = dirname(file);

@@ -145,13 +145,15 @@ test('readers that are slow, stopped or killed change no lamp', async () => {
 test('the library of metrics is loaded for a question alone, so that no node has it', () => {
   const built = fileURLToPath(new URL('../../../dist/bin/shared', import.meta.url));
   const files = readdirSync(built)
-    .filter((name) => name.endsWith('.js'))
+    .filter((name) => name.endsWith('.cjs'))
     .map((name) => ({ name, text: readFileSync(join(built, name), 'utf8') }));
   const users = files.filter(({ text }) => text.includes('"prom-client"'));
   expect(users).toHaveLength(1);
   const loaders = files.filter(({ text }) => text.includes(`/${users[0]?.name}"`));
   expect(loaders.length).toBeGreaterThan(0);
-  const atOnce = loaders.filter(({ text }) => new RegExp(`from "./${users[0]?.name}"`).test(text));
+  const atOnce = loaders.filter(({ text }) =>
+    new RegExp(`^(const \\S+ = )?require\\("./${users[0]?.name}"`, 'm').test(text),
+  );
   expect(atOnce.map(({ name }) => name)).toEqual([]);
 });
 
