@@ -35,7 +35,7 @@ const withoutDescriptions = () => ({
 });
 
 /** Minifies once more: Terser finds another hundredth where Vite's own minifier has been. */
-const minifiedAgain = () => ({
+const minifiedAgain = ({ hasSignals }: { hasSignals: boolean }) => ({
   name: 'minified-again',
   async generateBundle(_: unknown, files: Record<string, { type: string; code?: string }>) {
     for (const file of Object.values(files)) {
@@ -44,7 +44,7 @@ const minifiedAgain = () => ({
       const options = {
         module: true,
         ecma: 2020,
-        compress: { passes: 3, lhs_constants: false },
+        compress: { passes: 3, lhs_constants: false, ...(!hasSignals && { pure_getters: true }) },
       } as const;
       file.code = (await minify(file.code, options)).code ?? file.code;
     }
@@ -71,11 +71,13 @@ export default defineConfig(({ mode }) => ({
   root: at('visualizer'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  plugins: [withoutDescriptions(), minifiedAgain()],
+  // What is for Node.js alone is then left out.
+  define: { 'typeof process': '"undefined"' },
+  plugins: [withoutDescriptions(), minifiedAgain({ hasSignals: true })],
   worker: {
     format: 'es',
     rolldownOptions: { treeshake: cityTreeshake, output },
-    plugins: () => [withoutDescriptions(), minifiedAgain()],
+    plugins: () => [withoutDescriptions(), minifiedAgain({ hasSignals: false })],
   },
   build: {
     outDir: at('dist/page'),

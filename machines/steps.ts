@@ -5,6 +5,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { compiled, interpreted } from '../stepper/compiled-machine.ts';
 
+export { copier } from '../stepper/copier.ts';
+
 /** The machines of a node, by their charts. A copy has the chart of its original. */
 const concerns = new Map<unknown, AnyStateMachine>();
 

@@ -17,6 +17,7 @@ import {
   type Transition,
 } from './chart.ts';
 import { type Candidate, type Choice, CompiledChart, type Configuration } from './configuration.ts';
+import { copier } from './copier.ts';
 
 type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
 
@@ -82,6 +83,7 @@ const none: readonly Transition[] = [];
 class Stepper {
   readonly #chart: CompiledChart;
   readonly #iterationsMax: number;
+  readonly #copy = copier();
 
   constructor(chart: Chart) {
     this.#chart = new CompiledChart(chart);
@@ -90,7 +92,8 @@ class Stepper {
 
   /** Handles an event, and all that follows from it without another one. */
   step(snapshot: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
-    const step: Moving = { scope, raised: [], event, snapshot, active: this.#chart.of(snapshot) };
+    const active = this.#chart.of(snapshot);
+    const step: Moving = { scope, raised: [], event, snapshot, active, copy: this.#copy };
     take(answersIn(step), step);
     let isEventlessDue = true;
     for (let count = 1; ; count += 1) {

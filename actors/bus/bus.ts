@@ -11,6 +11,7 @@
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
 import type { BusEvent, Emitted, Heard } from '../../protocol/cluster/event.ts';
 import type { Trace } from './causality.ts';
+import { stamped } from './stamps.ts';
 
 /**
  * Puts an event on the bus. The bus stamps it with the node's clock, unless it already has a stamp.
@@ -127,13 +128,10 @@ export const createBusQueue = ({
     }
   });
   return (event: { readonly type: string; readonly at?: number }, by?: string): void => {
-    // Spreading into an object with one more key is twenty times as slow (Node 20).
-    const stamped = (
-      event.at === undefined ? Object.assign({}, event, { at: now() }) : event
-    ) as OnBus;
-    trace?.put(stamped);
-    observe(stamped, by);
-    put(stamped);
+    const timed = event.at === undefined ? stamped(event, now()) : (event as OnBus);
+    trace?.put(timed);
+    observe(timed, by);
+    put(timed);
   };
 };
 
