@@ -4,7 +4,9 @@
  * it. Rejected messages are counted and logged, and never cause an exception.
  *
  * A message to all nodes that does not fit a datagram is sent to each known peer over TCP.
- * Fragments were rejected, because the loss of one loses the whole message.
+ * Fragments were rejected, because the loss of one loses the whole message. Under load, short
+ * messages with entries take that way as well: a datagram would overtake the batch before it, and
+ * the backup would drop it, ask for both again and fall behind.
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node.ts';
@@ -28,6 +30,7 @@ import {
 } from '../../transport/transport.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
+import { stamped } from '../bus/stamps.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
 import { isNeeded } from './message-priority.ts';
@@ -46,6 +49,12 @@ export const wireEvents = [
 
 /** Peers whose address is remembered. */
 const ADDRESSES_MAX = 2000;
+/** So many entries in one message show that the log is under load. */
+const BATCH_MIN = 4;
+/** For so long after such a batch, entries follow it over TCP. In milliseconds. */
+const LOAD_MS = 200;
+/** With more peers, that would cost more than it saves. */
+const LOAD_PEERS_MAX = 16;
 /**
  * What an observer may send. It takes no part in the group, but it may fetch the state, ask for the
  * time, propose commands, and pass on forecasts of other districts. No node counts any of these
@@ -108,6 +117,7 @@ class Wire {
   /** The last announcement, to be repeated after a challenge. */
   #announcement: Message | undefined;
   #counter = 0;
+  #loadedUntilMs = Number.NEGATIVE_INFINITY;
   #port: Port | undefined;
   #isClosed = false;
   /** The node has given up its store and sends nothing more. */
@@ -195,7 +205,7 @@ class Wire {
       return;
     }
     const letter = { type: message.type, counter, bytes };
-    if (to === ALL) this.#sendAll(letter);
+    if (to === ALL) this.#sendAll(letter, this.#isDatagram(message, bytes));
     else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, letter);
     else {
       const address = this.#addresses.get(to);
@@ -203,9 +213,17 @@ class Wire {
     }
   }
 
-  /** Sends by multicast, or to every known peer if the message does not fit a datagram. */
-  #sendAll(letter: EncodedMessage): void {
-    if (letter.bytes.length <= DATAGRAM_BYTES_MAX) {
+  #isDatagram(message: Message, { length }: Uint8Array): boolean {
+    const fits = length <= DATAGRAM_BYTES_MAX;
+    if (message.type !== 'replica.prepare' || this.#addresses.size > LOAD_PEERS_MAX) return fits;
+    const nowMs = this.#options.clock.now();
+    if (!fits && message.entries.length >= BATCH_MIN) this.#loadedUntilMs = nowMs + LOAD_MS;
+    return fits && nowMs >= this.#loadedUntilMs;
+  }
+
+  /** Sends by multicast, or to every known peer. */
+  #sendAll(letter: EncodedMessage, isDatagram: boolean): void {
+    if (isDatagram) {
       this.#port?.sendAll(letter.bytes, !isNeeded(letter.type));
       this.#reportSent(ALL, letter);
       return;
@@ -239,7 +257,10 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter } = admitted;
-    this.#options.deliver(Object.assign({}, message, { at, counter }) as Heard);
+    // Only the nodes of a simulation share a message, and that is frozen.
+    const heard = Object.isFrozen(message) ? stamped(message, at) : Object.assign(message, { at });
+    (heard as { counter?: number }).counter = counter;
+    this.#options.deliver(heard as Heard);
   }
 
   #reportRepeated({ type, from, incarnation, bytes }: ReceivedMessage, counter: number): void {

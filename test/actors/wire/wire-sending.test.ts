@@ -39,6 +39,44 @@ describe('the wire sends', () => {
     ]);
   });
 
+  /** Three of these entries are too long for a datagram. */
+  const prepare = (count: number): Message => ({
+    ...{ type: 'replica.prepare', term: 1, prevIndex: 0, prevTerm: 0, commit: 0 },
+    entries: Array.from({ length: count }, () => ({
+      term: 1,
+      command: { kind: 'term.open', leader: 'n1', filler: 'x'.repeat(350) },
+    })),
+  });
+
+  test('entries after a batch on its way, so that they do not overtake it, until the load ends', async () => {
+    const world = await inGroup();
+    world.meet(2);
+    const wayOf = (message: Message, ms = 10) => {
+      world.take({ type: 'wire.send', to: ALL, message });
+      world.run(ms);
+      return world.ears[0]?.heard.at(-1)?.via;
+    };
+    expect([prepare(3), prepare(1)].map((one) => wayOf(one))).toEqual(['one', 'all']);
+    expect([prepare(8), prepare(1), prepare(0), beat].map((one) => wayOf(one))).toEqual([
+      ...['one', 'one', 'one', 'all'],
+    ]);
+    world.run(200);
+    expect(wayOf(prepare(1))).toBe('all');
+  });
+
+  test('entries after a batch by multicast where the peers are many', async () => {
+    const world = await inGroup();
+    world.meet(2);
+    for (let k = 4; k < 20; k += 1) {
+      world.take({ type: 'membership.sighted', peer: `n${k}`, host: `10.1.0.${k}`, port: 6000 });
+    }
+    for (const message of [prepare(8), prepare(1)]) {
+      world.take({ type: 'wire.send', to: ALL, message });
+      world.run();
+    }
+    expect(world.ears[0]?.heard.map(({ via }) => via)).toEqual(['one', 'all']);
+  });
+
   test('a message to one node to that node alone, and to an unknown one not at all', async () => {
     const world = await inGroup();
     world.meet(2);
