@@ -3,11 +3,11 @@
  * orders over IPC, and reports what it measures.
  */
 
-import { createNode } from '../actors/node.ts';
 import { InspectorFeed } from '../actors/observability/inspector-feed.ts';
 import { volatileStore } from '../actors/storage.ts';
 import { checkDistrict } from '../protocol/district/check-district.ts';
 import type { Plan } from '../protocol/district/plan.ts';
+import { createNode } from '../runtime/create-node.ts';
 import { InspectorStream } from '../runtime/inspector-client.ts';
 import { newIncarnation, newStoreId, openLevelStore } from '../runtime/store/level-store.ts';
 import { udpTcp } from '../transport/udp-tcp.ts';

@@ -9,7 +9,8 @@ import {
 } from '../actors/node.ts';
 import { foresight } from '../actors/observability/foresight.ts';
 import { decode } from '../protocol/cluster/codec.ts';
+import { withoutEchoes } from '../transport/echo-filter.ts';
 
 /** Creates a node that runs at once. `node.stop` ends it. */
 export const createNode = (options: NodeOptions): GreenwaveNode =>
-  createPlainNode({ foresight, decode, ...options });
+  createPlainNode({ foresight, decode, ...options, transport: withoutEchoes(options.transport) });
