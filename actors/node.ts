@@ -23,7 +23,7 @@ import {
 import type { Command, State } from '../protocol/cluster/log-commands.ts';
 import type { Seal } from '../protocol/cluster/message-authentication.ts';
 import { digestOf } from '../protocol/digest.ts';
-import { forcedMsMax, intersectionOf } from '../protocol/district/queries.ts';
+import { forcedMsMax, intersectionOf, isShared } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import type { GroupForecast } from '../protocol/signal-forecast.ts';
@@ -39,7 +39,7 @@ import {
   type WatchSuspension,
 } from './bus/clock.ts';
 import { schedulerOn } from './bus/delayed-events.ts';
-import { sparedAt } from './bus/needless-events.ts';
+import { sparedAt, withoutSharers } from './bus/needless-events.ts';
 import { lampsActor, lampsEvents, type OpenLamps } from './lamps.ts';
 import { AlarmWatch } from './observability/alarm-watch.ts';
 import type { Foresight } from './observability/foresight.ts';
@@ -221,6 +221,8 @@ const audience = routingTableOf(concerns, {
   wire: wireEvents,
 });
 
+const audienceAlone = withoutSharers(audience);
+
 const compose = (options: NodeOptions): GreenwaveNode => {
   const { id, district, store, clock = realClock, wall = Date.now } = options;
   const { name, discovery, links, plans } = district;
@@ -323,7 +325,7 @@ const compose = (options: NodeOptions): GreenwaveNode => {
   watchers.push(operator.takeAnswer);
 
   const put = createBusQueue({
-    audience,
+    audience: isCompiled() && !(intersection && isShared(intersection)) ? audienceAlone : audience,
     receiver: (concern) => actor.system.get(concern),
     spared: isCompiled() ? sparedAt(id) : undefined,
     now: clock.now,

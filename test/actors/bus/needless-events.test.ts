@@ -1,7 +1,7 @@
 /** The bus spares machines only such events as would leave them where they end anyway. */
 import { expect, test } from 'vitest';
 import { type AnyMachineSnapshot, type AnyStateMachine, transition } from 'xstate';
-import { sparedAt } from '../../../actors/bus/needless-events.ts';
+import { SHARERS, sparedAt } from '../../../actors/bus/needless-events.ts';
 import type { GreenwaveNode } from '../../../actors/node.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { concerns } from '../../../machines/node.ts';
@@ -51,6 +51,25 @@ test('a heartbeat that is kept from a machine would not change it, under two lea
   await town.walk(5000);
   expect(terms.size).toBeGreaterThan(1);
   expect(wrong).toEqual([]);
+});
+
+test.each(SHARERS)('%s would do nothing at an intersection that is not shared', async (concern) => {
+  const town = new Town(3);
+  const nodes = await openAll(town, 3);
+  const { events }: AnyStateMachine = concerns[concern as Concern];
+  const types = new Set<string>();
+  const wrong = new Set<string>();
+  for (const node of nodes) {
+    node.watch((event) => {
+      if (!events.includes(event.type)) return;
+      types.add(event.type);
+      const [heard, unheard] = [[event], []].map((all) => outcomeOf(node, concern, all));
+      if (JSON.stringify(heard) !== JSON.stringify(unheard)) wrong.add(event.type);
+    });
+  }
+  await town.walk(8000);
+  expect(types.size).toBeGreaterThan(2);
+  expect([...wrong]).toEqual([]);
 });
 
 const committed = (kind: string, index = 1) => ({
