@@ -22,5 +22,6 @@ const { enableCompileCache } = process.getBuiltinModule('node:module') as {
  */
 export const useCodeCache = (scriptOf: ScriptOf = keptScripts(CACHE_FOLDER)): void => {
   if (enableCompileCache) enableCompileCache(CACHE_FOLDER);
-  else compileModulesBy(scriptOf);
+  // Only Node's own loader notes source maps.
+  else if (!process.sourceMapsEnabled) compileModulesBy(scriptOf);
 };
