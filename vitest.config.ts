@@ -33,6 +33,15 @@ const reference = [
   'test/simulation/scenarios/{run-seed,shared-seeds,scenarios}.test.ts',
   'test/simulation/model-checker/{election,electorate,event-order,genesis,lease,replica,rights,voters}.test.ts',
 ];
+/**
+ * Simulated cities make much short-lived garbage, and no core is free to help with it. V8 would
+ * spend more on optimising code than short tests win by it.
+ */
+const flags = [
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+  '--max-inlined-bytecode-size-cumulative=200',
+];
 /** Bounds that two busy cores keep. */
 const limits = { testTimeout: 60_000, hookTimeout: 60_000 };
 
@@ -57,8 +66,7 @@ export default defineConfig({
           maxWorkers: 2,
           // These tests are pure, and loading the same modules for each file would take half the time.
           isolate: false,
-          // Simulated cities make much short-lived garbage.
-          execArgv: ['--max-semi-space-size=64'],
+          execArgv: flags,
           sequence: { groupOrder: 0 },
         },
       },
@@ -70,7 +78,7 @@ export default defineConfig({
           setupFiles: 'test/by-xstate.ts',
           maxWorkers: 2,
           isolate: false,
-          execArgv: ['--max-semi-space-size=64'],
+          execArgv: flags,
           sequence: { groupOrder: 5 },
         },
       },
