@@ -4,7 +4,7 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
@@ -40,6 +40,9 @@ import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 const NODE_STOP_MS_MAX = 4000;
 /** The same for the lamp driver, beyond the time that it needs to end its greens. */
 const LAMPS_STOP_LATE_MS_MAX = 15_000;
+
+/** How many nodes load while the lamp driver starts. More would make it miss its own time limits. */
+const EARLY_NODES_MAX = 3 * availableParallelism();
 
 export interface UpOptions extends NodeOptions {
   readonly for?: number;
@@ -135,7 +138,7 @@ export class Supervisor {
       throw error;
     }
     this.#start('lamps', lampsArguments(this.#place(), this.#options));
-    for (const node of nodes) this.#startNode(node);
+    for (const node of nodes.slice(0, EARLY_NODES_MAX)) this.#startNode(node);
     const { for: limitS, supervisor } = this.#options;
     const gateway =
       supervisor === undefined
@@ -202,6 +205,8 @@ export class Supervisor {
       this.#hasLamps = true;
       this.#traffic?.begin();
       for (const [name, child] of this.#children) if (name !== 'lamps') releaseChild(child);
+      const late = this.#district.intersections.flatMap(nodesOf).slice(EARLY_NODES_MAX);
+      if (!this.#isStopping) for (const node of late) this.#startNode(node);
     }
   }
 
