@@ -49,11 +49,11 @@ export const wireEvents = [
 
 /** Peers whose address is remembered. */
 const ADDRESSES_MAX = 2000;
-/** So many entries in one message show that the log is under load. */
-const BATCH_MIN = 4;
-/** For so long after such a batch, entries follow it over TCP. In milliseconds. */
-const LOAD_MS = 200;
-/** With more peers, that would cost more than it saves. */
+/** So many entries in a row of batches are load. The founding of a group has fewer. */
+const LOAD_ENTRIES_MIN = 32;
+/** Load ends when no batch was too long for a datagram for so long. In milliseconds. */
+const LOAD_PAUSE_MS = 200;
+/** With more peers, short messages over TCP would cost more than they save. */
 const LOAD_PEERS_MAX = 16;
 /**
  * What an observer may send. It takes no part in the group, but it may fetch the state, ask for the
@@ -117,7 +117,8 @@ class Wire {
   /** The last announcement, to be repeated after a challenge. */
   #announcement: Message | undefined;
   #counter = 0;
-  #loadedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The entries of the last row of batches that were too long for a datagram, and its end. */
+  #load = { entries: 0, untilMs: 0 };
   #port: Port | undefined;
   #isClosed = false;
   /** The node has given up its store and sends nothing more. */
@@ -217,8 +218,10 @@ class Wire {
     const fits = length <= DATAGRAM_BYTES_MAX;
     if (message.type !== 'replica.prepare' || this.#addresses.size > LOAD_PEERS_MAX) return fits;
     const nowMs = this.#options.clock.now();
-    if (!fits && message.entries.length >= BATCH_MIN) this.#loadedUntilMs = nowMs + LOAD_MS;
-    return fits && nowMs >= this.#loadedUntilMs;
+    const entries = nowMs < this.#load.untilMs ? this.#load.entries : 0;
+    if (fits) return entries < LOAD_ENTRIES_MIN;
+    this.#load = { entries: entries + message.entries.length, untilMs: nowMs + LOAD_PAUSE_MS };
+    return false;
   }
 
   /** Sends by multicast, or to every known peer. */

@@ -39,7 +39,7 @@ describe('the wire sends', () => {
     ]);
   });
 
-  /** Three of these entries are too long for a datagram. */
+  /** Three of these are too long for a datagram. */
   const prepare = (count: number): Message => ({
     ...{ type: 'replica.prepare', term: 1, prevIndex: 0, prevTerm: 0, commit: 0 },
     entries: Array.from({ length: count }, () => ({
@@ -48,7 +48,7 @@ describe('the wire sends', () => {
     })),
   });
 
-  test('entries after a batch on its way, so that they do not overtake it, until the load ends', async () => {
+  test('entries under load over TCP, so that none overtakes a batch, until the load ends', async () => {
     const world = await inGroup();
     world.meet(2);
     const wayOf = (message: Message, ms = 10) => {
@@ -56,7 +56,7 @@ describe('the wire sends', () => {
       world.run(ms);
       return world.ears[0]?.heard.at(-1)?.via;
     };
-    expect([prepare(3), prepare(1)].map((one) => wayOf(one))).toEqual(['one', 'all']);
+    expect([prepare(24), prepare(1)].map((one) => wayOf(one))).toEqual(['one', 'all']);
     expect([prepare(8), prepare(1), prepare(0), beat].map((one) => wayOf(one))).toEqual([
       ...['one', 'one', 'one', 'all'],
     ]);
@@ -64,13 +64,13 @@ describe('the wire sends', () => {
     expect(wayOf(prepare(1))).toBe('all');
   });
 
-  test('entries after a batch by multicast where the peers are many', async () => {
+  test('entries under load by multicast where the peers are many', async () => {
     const world = await inGroup();
     world.meet(2);
     for (let k = 4; k < 20; k += 1) {
       world.take({ type: 'membership.sighted', peer: `n${k}`, host: `10.1.0.${k}`, port: 6000 });
     }
-    for (const message of [prepare(8), prepare(1)]) {
+    for (const message of [prepare(32), prepare(1)]) {
       world.take({ type: 'wire.send', to: ALL, message });
       world.run();
     }
