@@ -3,6 +3,7 @@
  * bounds. It runs the same machine as a real node.
  *
  * @module-tag long
+ * @module-tag repeated
  */
 import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';

@@ -4,6 +4,7 @@
  * node.
  *
  * @module-tag long
+ * @module-tag repeated
  */
 import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';

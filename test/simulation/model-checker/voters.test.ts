@@ -4,6 +4,7 @@
  * starts (Ongaro, raft-dev of July 2015). It runs the same machines as a real node.
  *
  * @module-tag long
+ * @module-tag repeated
  */
 import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
