@@ -1,7 +1,7 @@
 /** Proves which files a scenario of unknown origin may name, and how long they may be. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -89,8 +89,11 @@ describe('a scenario', () => {
     cpSync(network, join(around, 'other.net.xml'));
     symlinkSync(join(around, 'other.net.xml'), join(folder, 'linked.net.xml'));
     const file = scenario('<net-file value="linked.net.xml"/>');
+    // The shorter name, which depends on where the clone is.
+    const nearby = relative('', around);
+    const reach = nearby.length < around.length ? nearby : around;
     await expect(readScenario(file)).rejects.toThrow(
-      `${file}: it names what is outside of its folder: <net-file value="linked.net.xml"/>; if you trust it, add --reach ${around}`,
+      `${file}: it names what is outside of its folder: <net-file value="linked.net.xml"/>; if you trust it, add --reach ${reach}`,
     );
   });
 
