@@ -64,18 +64,18 @@ test('the map follows the city: its signals become green', async () => {
     if (!canvas || !context) return 0;
     context.save();
     context.fillStyle = getComputedStyle(canvas).getPropertyValue('--green');
-    const colour = context.fillStyle;
+    const colour = Number.parseInt(context.fillStyle.slice(1), 16);
     context.restore();
     const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
     let count = 0;
     for (let at = 0; at < data.length; at += 4) {
-      const [red = 0, green = 0, blue = 0] = data.subarray(at, at + 3);
-      const hex = (red * 65_536 + green * 256 + blue).toString(16).padStart(6, '0');
-      if (`#${hex}` === colour) count += 1;
+      const pixel = ((data[at] ?? 0) << 16) | ((data[at + 1] ?? 0) << 8) | (data[at + 2] ?? 0);
+      if (pixel === colour) count += 1;
     }
     return count;
   };
-  await page.waitForFunction(greenPixels);
+  // A look at every frame would leave the page no time to draw.
+  await page.waitForFunction(greenPixels, undefined, { polling: 250 });
   expect(await page.evaluate(greenPixels)).toBeGreaterThan(50);
   expect(troubles).toEqual([]);
 }, 60_000);
