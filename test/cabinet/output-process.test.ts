@@ -77,7 +77,7 @@ test('an I/O process that is killed is replaced, and what may be missing is said
 
 test.each([
   ['SIGTERM', 0, []],
-  ['a crash', 4, crashAfter('refused')],
+  ['a crash', 4, crashAfter('latecomer')],
 ])(
   'after %s its exit code comes soon, though nobody reads',
   { tags: 'long' },
@@ -88,6 +88,7 @@ test.each([
     pipe.share();
     pipe.pause();
     await send(socket, MANY);
+    await send(socket, 1, 'latecomer');
     if (how === 'SIGTERM') driver.kill('SIGTERM');
     expect(await exit).toBe(code);
   },

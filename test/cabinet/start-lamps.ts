@@ -58,16 +58,15 @@ export const startLamps = ({
 const BATCH = 100;
 
 /**
- * Sends so many wrong lines, each of which becomes a line of output. Resolves when the driver has
- * answered them all.
+ * Sends so many lines of an unknown node, each of which becomes a line of output. Resolves when
+ * the driver has answered them all.
  */
-export const send = (path: string, lines: number): Promise<void> =>
+export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promise<void> =>
   vi.waitFor(
     () =>
       new Promise<void>((resolve, reject) => {
         const socket = connect({ path });
         socket.on('error', reject);
-        const node = 'x'.repeat(64);
         const line = { type: 'lamps.enter', node, intersection: 'crossing', incarnation: 1 };
         const sendBatch = (left: number) =>
           socket.write(`${JSON.stringify(line)}\n`.repeat(Math.min(BATCH, left)));
