@@ -260,8 +260,11 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter } = admitted;
-    // Only the nodes of a simulation share a message, and that is frozen.
-    const heard = Object.isFrozen(message) ? stamped(message, at) : Object.assign(message, { at });
+    // A `decode` may share its message among nodes. Frozen ones are those of a simulation: keys from
+    // a real network are kept from the copier, which makes functions of them.
+    const heard = Object.isFrozen(message)
+      ? stamped(message, at)
+      : Object.assign({}, message, { at });
     (heard as { counter?: number }).counter = counter;
     this.#options.deliver(heard as Heard);
   }
