@@ -53,8 +53,17 @@ const minifiedAgain = ({ hasSignals }: { hasSignals: boolean }) => ({
 
 // Making a schema has no side effect, so schemas that nobody reads are left out.
 const manualPureFunctions = [
-  ...['Object.freeze', 'Type', 'extended', 'partOf', 'recordOf', 'nodeSchema', 'duration', 'pair'],
-  ...['seconds', 'numberField', 'whole'],
+  'Object.freeze',
+  'Type',
+  'extended',
+  'partOf',
+  'recordOf',
+  'nodeSchema',
+  'duration',
+  'pair',
+  'seconds',
+  'numberField',
+  'whole',
 ];
 // Licence notices stay.
 const output = { comments: { legal: true, annotation: false, jsdoc: false } };

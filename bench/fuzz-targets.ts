@@ -41,12 +41,20 @@ const messages: readonly Message[] = [
   { type: 'replica.chunk', term: 1, index: 4, indexTerm: 1, offset: 0, total: 2, data: '{}' },
   {
     type: 'replica.prepare',
-    ...{ term: 1, prevIndex: 3, prevTerm: 1, commit: 3 },
+    term: 1,
+    prevIndex: 3,
+    prevTerm: 1,
+    commit: 3,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'n1' } }],
   },
   {
     type: 'membership.announce',
-    ...{ district: 'town', store: 's', phase: 'member', asks: true, versions: [1, 1], term: 1 },
+    district: 'town',
+    store: 's',
+    phase: 'member',
+    asks: true,
+    versions: [1, 1],
+    term: 1,
     ...address,
     contract: '0123456789abcdef',
     intersection: { id: 'x1', digest: '0123456789abcdef' },
@@ -105,9 +113,18 @@ const smallDistrict = {
   name: 'town',
   intersections: [
     {
-      ...{ id: 'x1', node: 'n1', position: [0, 0], conflicts: [['a', 'b']], yields: [] },
+      id: 'x1',
+      node: 'n1',
+      position: [0, 0],
+      conflicts: [['a', 'b']],
+      yields: [],
       groups: ['a', 'b'].map((id) => ({
-        ...{ id, kind: 'vehicle', minGreenS: 5, maxGreenS: 30, amberS: 3, redClearanceS: 2 },
+        id,
+        kind: 'vehicle',
+        minGreenS: 5,
+        maxGreenS: 30,
+        amberS: 3,
+        redClearanceS: 2,
       })),
       stages: [
         { id: 'A', green: ['a'] },
@@ -123,7 +140,8 @@ const whole = {
   links: [{ from: 'x1', to: 'x1', lengthM: 100, speedMps: 14, lanes: 1, fromGroups: ['a'] }],
   plans: [
     {
-      ...{ id: 'p', cycleS: 60 },
+      id: 'p',
+      cycleS: 60,
       intersections: [{ id: 'x1', offsetS: 0, splits: [{ stage: 'A', splitS: 60 }] }],
     },
   ],
@@ -175,7 +193,7 @@ const traci: Target = {
   name: 'traci',
   corpus: [
     answers(7, 2, 0, 0, 0, 0, 0),
-    answers(...[7, 0, 0, 0, 0, 0, 0, 15, 0, 0, 0, 0, 20, 0, 0, 0, 4, 83, 85, 77, 79]),
+    answers(7, 0, 0, 0, 0, 0, 0, 15, 0, 0, 0, 0, 20, 0, 0, 0, 4, 83, 85, 77, 79),
   ],
   run: (bytes) => {
     for (const commands of [[askVersion], [stepTo(1)]]) {

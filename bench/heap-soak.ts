@@ -45,8 +45,13 @@ export const soakHeap = async (hours: number, seed: number): Promise<boolean> =>
     style: { head: [], border: [], compact: true },
   });
   table.push([
-    ...[NODES, hours, Math.min(...mibs).toFixed(2), Math.max(...mibs).toFixed(2)],
-    ...[aMonth.toFixed(1), sure.toFixed(1), city.counts.crashes],
+    NODES,
+    hours,
+    Math.min(...mibs).toFixed(2),
+    Math.max(...mibs).toFixed(2),
+    aMonth.toFixed(1),
+    sure.toFixed(1),
+    city.counts.crashes,
   ]);
   process.stdout.write(`${table}\n`);
   if (aMonth + sure < MIB_A_MONTH_MAX) return true;

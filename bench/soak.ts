@@ -87,12 +87,25 @@ const runs: Record<Simulated, readonly string[]> = {
   many: ['--seeds', range(seeds), '--nodes', '9', '--minutes', `${minutes}`, '--faults', 'heavy'],
   long: ['--seeds', range(longSeeds), '--nodes', '9', '--hours', `${hours}`, '--faults', 'heavy'],
   shared: [
-    ...['--shared', '--seeds', range(sharedSeeds), '--nodes', '4'],
-    ...['--minutes', '40', '--faults', 'heavy'],
+    '--shared',
+    '--seeds',
+    range(sharedSeeds),
+    '--nodes',
+    '4',
+    '--minutes',
+    '40',
+    '--faults',
+    'heavy',
   ],
   large: [
-    ...['--seeds', range(1), '--nodes', `${largeNodes}`],
-    ...['--hours', `${largeHours}`, '--faults', 'light'],
+    '--seeds',
+    range(1),
+    '--nodes',
+    `${largeNodes}`,
+    '--hours',
+    `${largeHours}`,
+    '--faults',
+    'light',
   ],
 };
 
@@ -137,8 +150,21 @@ const run = async (part: Simulated): Promise<Summary> => {
 
 const table = new Table({
   head: [
-    ...['', 'runs', 'nodes', 'virtual h', 'wall s', '× real', 'leaders', 'crashes', 'partitions'],
-    ...['commits', 'reads', 'shared h', 'greens', 'settled s', 'violations'],
+    '',
+    'runs',
+    'nodes',
+    'virtual h',
+    'wall s',
+    '× real',
+    'leaders',
+    'crashes',
+    'partitions',
+    'commits',
+    'reads',
+    'shared h',
+    'greens',
+    'settled s',
+    'violations',
   ],
   style: { head: [], border: [], compact: true },
 });
@@ -147,11 +173,21 @@ for (const part of simulated) {
   const summary = await run(part);
   violations += summary.violations.length;
   table.push([
-    ...[part, summary.runs, summary.nodes, (summary.virtualSeconds / 3600).toFixed(2)],
-    ...[Math.round(summary.wallSeconds), summary.speed, summary.leaderChanges],
-    ...[summary.crashes, summary.partitions, summary.commits, summary.reads],
-    ...[summary.intersectionHours, summary.greens],
-    ...[summary.settledSecondsMax ?? '–', summary.violations.length],
+    part,
+    summary.runs,
+    summary.nodes,
+    (summary.virtualSeconds / 3600).toFixed(2),
+    Math.round(summary.wallSeconds),
+    summary.speed,
+    summary.leaderChanges,
+    summary.crashes,
+    summary.partitions,
+    summary.commits,
+    summary.reads,
+    summary.intersectionHours,
+    summary.greens,
+    summary.settledSecondsMax ?? '–',
+    summary.violations.length,
   ]);
 }
 if (simulated.length > 0) process.stdout.write(`${table}\n`);

@@ -200,7 +200,12 @@ const writeToBoth = (some: LineWriter, others: LineWriter): LineWriter => ({
 const jsonJournal = (print: (line: JournalLine) => void): LineWriter => ({
   lamps: ({ t, nowMs, intersection, lamps, byOrder }, node) =>
     print({
-      ...{ t, node, kind: 'lamps', intersection, nowMs, lamps },
+      t,
+      node,
+      kind: 'lamps',
+      intersection,
+      nowMs,
+      lamps,
       ...(byOrder && { byOrder }),
     }),
   report: ({ kind, message }, node) => {

@@ -68,7 +68,11 @@ export const asPlanned = (
   if (greenSinceMs === undefined || !isGreen(lamp)) return shown;
   return {
     ...shown,
-    ...{ lamp, claim: claimOf(lamp), sinceMs: fromMs, dueMs: fromMs },
-    ...{ greenSinceMs, ended: 'none' },
+    lamp,
+    claim: claimOf(lamp),
+    sinceMs: fromMs,
+    dueMs: fromMs,
+    greenSinceMs,
+    ended: 'none',
   };
 };

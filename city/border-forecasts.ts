@@ -33,7 +33,8 @@ const borderForecastSchema = Type.Object({
   /** When it was sent, in Unix time. */
   atMs: Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
   /** Both as in `arrivals.forecast`. */
-  ...{ intersection, streets },
+  intersection,
+  streets,
 });
 export type BorderForecast = Static<typeof borderForecastSchema>;
 const check = schemaCheck(borderForecastSchema);

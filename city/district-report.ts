@@ -49,7 +49,9 @@ export const summaryOf = (
   return {
     ...teller,
     ...(leader !== null && { leader }),
-    ...{ term, commit, toldMs },
+    term,
+    commit,
+    toldMs,
     nodes: state.members.length,
     present: state.members.filter(({ node }) => isThere(node)).length,
     intersections: places.length,

@@ -61,7 +61,9 @@ const messageSchema = Type.Unsafe<RelayedMessage>(
       Type.Object({
         ...messages[type].payload.properties,
         type: Type.Literal(type),
-        ...{ from: nameSchema, group: Type.String({ maxLength: 200 }), incarnation: count },
+        from: nameSchema,
+        group: Type.String({ maxLength: 200 }),
+        incarnation: count,
         agoMs: Type.Number({ minimum: 0 }),
       }),
     ),

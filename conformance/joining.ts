@@ -87,7 +87,12 @@ export function* stateTransfer(session: Session): Script {
   const half = Math.ceil(text.length / 2);
   const part = (offset: number, data: string): Message => ({
     type: 'replica.chunk',
-    ...{ term, index, indexTerm, offset, total: text.length, data },
+    term,
+    index,
+    indexTerm,
+    offset,
+    total: text.length,
+    data,
   });
   session.ask(a, part(0, text.slice(0, half)), 'one');
   const isNext = yield* session.until(PATIENCE_MS, () => fetches().some(isFetch(index, half)));

@@ -54,7 +54,9 @@ export function* announcementsAndChallenges(session: Session): Script {
   const { name: district } = session.options.district;
   const challenge: Message = {
     type: 'membership.challenge',
-    ...{ district, store, reply: a.address },
+    district,
+    store,
+    reply: a.address,
   };
   // The challenge comes from a second node with the same id.
   const override = { id: subject.id, group: '', incarnation: subject.incarnation + 1, counter: 1 };

@@ -15,7 +15,11 @@ import type { Verdicts } from './verdicts.ts';
 const TIMESTAMP_FACTOR = 20;
 /** Message types that contain the sender's present term. */
 const WITH_TERM: ReadonlySet<string> = new Set([
-  ...['detector.beat', 'election.vote', 'replica.ack', 'replica.nack', 'lease.grant'],
+  'detector.beat',
+  'election.vote',
+  'replica.ack',
+  'replica.nack',
+  'lease.grant',
 ]);
 
 export interface MonitorOptions {

@@ -79,7 +79,8 @@ export const alarmsAfter = (
   t: number,
 ): readonly DistrictAlarm[] => {
   const what = {
-    ...{ node, alarm },
+    node,
+    alarm,
     ...(about !== undefined && { about }),
     ...(reason !== undefined && { reason }),
   };

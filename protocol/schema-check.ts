@@ -166,8 +166,12 @@ const anyOfTest = (anyOf: readonly Schema[]): Test => {
 const FORMS: Readonly<Record<string, Form>> = {
   object: {
     keywords: [
-      ...['properties', 'required', 'patternProperties', 'additionalProperties'],
-      ...['minProperties', 'maxProperties'],
+      'properties',
+      'required',
+      'patternProperties',
+      'additionalProperties',
+      'minProperties',
+      'maxProperties',
     ],
     test: objectTest,
   },

@@ -42,8 +42,15 @@ const FOR_THE_JOURNAL: Record<string, string> = {
 /** Events that the wire actors of two nodes exchange: they never reach the bus. */
 const OF_WIRES = ['wire.challenge', 'wire.proof'];
 const REQUESTS = [
-  ...['wire.send', 'storage.write', 'storage.reset', 'clock.wake', 'lamps.show', 'lamps.leave'],
-  ...['replica.request', 'lease.ask', 'clock.ask'],
+  'wire.send',
+  'storage.write',
+  'storage.reset',
+  'clock.wake',
+  'lamps.show',
+  'lamps.leave',
+  'replica.request',
+  'lease.ask',
+  'clock.ask',
 ];
 
 const folders = readdirSync(ROOT);
@@ -186,15 +193,16 @@ const ring = (): string[] => {
 
 describe('pure code', () => {
   const IMPURE = [
-    ...[
-      'Date\\.',
-      'new Date\\b',
-      'Math\\.random',
-      'performance\\.',
-      'setTimeout\\b',
-      'setInterval\\b',
-    ],
-    ...['console\\.', 'process\\.', 'globalThis\\.', 'queueMicrotask\\b'],
+    'Date\\.',
+    'new Date\\b',
+    'Math\\.random',
+    'performance\\.',
+    'setTimeout\\b',
+    'setInterval\\b',
+    'console\\.',
+    'process\\.',
+    'globalThis\\.',
+    'queueMicrotask\\b',
   ];
 
   test.each(IMPURE)('in protocol and machines does not use %s', (word) => {

@@ -27,7 +27,11 @@ export const importedDistrict = (
   const isCity = intersections.length > INTERSECTIONS_MAX;
   return {
     ...(schema !== undefined && !isCity && { $schema: schema }),
-    ...{ name, ...(!isCity && { expect: intersections.length }), intersections, links },
-    ...{ timing: lan(), discovery: { ...discoveryDefault } },
+    name,
+    ...(!isCity && { expect: intersections.length }),
+    intersections,
+    links,
+    timing: lan(),
+    discovery: { ...discoveryDefault },
   };
 };

@@ -14,7 +14,8 @@ export const hostAddresses = (): HostAddress[] =>
       .filter(({ family }) => family === 'IPv4')
       // Further addresses of eth0 may have labels such as eth0:1.
       .map(({ address, internal }) => ({
-        ...{ address, isLoopback: internal },
+        address,
+        isLoopback: internal,
         name: label.replace(/:.*/, ''),
       })),
   );

@@ -45,8 +45,12 @@ export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) 
   }
   const clock = new Intl.DateTimeFormat('en', {
     timeZone,
-    ...{ year: 'numeric', month: '2-digit', day: '2-digit' },
-    ...{ hour: 'numeric', minute: 'numeric', hourCycle: 'h23' },
+    year: 'numeric',
+    month: '2-digit',
+    day: '2-digit',
+    hour: 'numeric',
+    minute: 'numeric',
+    hourCycle: 'h23',
   });
   return (wallMs) => {
     const parts = new Map(clock.formatToParts(wallMs).map(({ type, value }) => [type, value]));

@@ -31,7 +31,8 @@ export const nodeForecast = (stateOf: StateOf, at: number): GroupForecast[] | nu
     const changes = grantedChanges(stateOf('holder')?.context as Holder, at);
     if (changes.size === 0) return null;
     return [...changes].map(([group, known]) => ({
-      ...{ group, isGreen: isGreen(shown?.[group]) },
+      group,
+      isGreen: isGreen(shown?.[group]),
       ...toldChanges(known, at),
     }));
   }

@@ -8,11 +8,26 @@
  * incarnation.
  */
 const NEEDED: ReadonlySet<string> = new Set([
-  ...['election.poll', 'election.lean', 'election.claim', 'election.vote', 'election.handover'],
-  ...['replica.prepare', 'replica.ack', 'replica.chunk', 'replica.propose', 'replica.answer'],
-  ...['lease.renew', 'lease.grant'],
-  ...['genesis.prepare', 'genesis.promise', 'genesis.propose', 'genesis.accept'],
-  ...['membership.goodbye', 'membership.present', 'detector.alive', 'detector.vouch'],
+  'election.poll',
+  'election.lean',
+  'election.claim',
+  'election.vote',
+  'election.handover',
+  'replica.prepare',
+  'replica.ack',
+  'replica.chunk',
+  'replica.propose',
+  'replica.answer',
+  'lease.renew',
+  'lease.grant',
+  'genesis.prepare',
+  'genesis.promise',
+  'genesis.propose',
+  'genesis.accept',
+  'membership.goodbye',
+  'membership.present',
+  'detector.alive',
+  'detector.vouch',
 ]);
 
 export const isNeeded = (type: string): boolean => NEEDED.has(type);

@@ -61,10 +61,18 @@ const LOAD_PEERS_MAX = 16;
  * messages.
  */
 const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
-  ...['wire.challenge', 'wire.proof'],
-  ...['membership.announce', 'membership.contract', 'merge.ask'],
-  ...['replica.fetch', 'replica.nack', 'replica.propose', 'phases.ask'],
-  ...['node.acknowledge', 'timekeeper.ask', 'arrivals.forecast'],
+  'wire.challenge',
+  'wire.proof',
+  'membership.announce',
+  'membership.contract',
+  'merge.ask',
+  'replica.fetch',
+  'replica.nack',
+  'replica.propose',
+  'phases.ask',
+  'node.acknowledge',
+  'timekeeper.ask',
+  'arrivals.forecast',
 ]);
 export interface WireOptions {
   readonly transport: Transport;
@@ -147,7 +155,11 @@ class Wire {
     const repeated = (message: ReceivedMessage, counter: number) =>
       this.#reportRepeated(message, counter);
     this.#admission = new Admission({
-      ...{ node, decode, rejections, keyed, repeated },
+      node,
+      decode,
+      rejections,
+      keyed,
+      repeated,
       now: clock.now,
       logEnd: options.logEnd,
     });

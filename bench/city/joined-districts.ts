@@ -76,7 +76,11 @@ export class JoinedDistricts {
     const { districts } = splitCity(file, 1);
     const { intersections, links, plans } = withDefaults(file);
     this.#model = new QueueModel({
-      ...{ intersections, links, plans, perHour, startMs: 0 },
+      intersections,
+      links,
+      plans,
+      perHour,
+      startMs: 0,
       chance: (name) => random(seed, `traffic ${name}`).next,
     });
     this.#sensors = new QueueSensors(this.#model, 'loops');
@@ -107,7 +111,8 @@ export class JoinedDistricts {
 
   #join(district: District, { seed, k, isTold }: { seed: number; k: number; isTold: boolean }) {
     const city = createCity({
-      ...{ seed: seed * 10 + k, district },
+      seed: seed * 10 + k,
+      district,
       shown: ({ t, intersection, lamps }) => this.#model.show(intersection, lamps, t),
     });
     city.start();
@@ -118,7 +123,8 @@ export class JoinedDistricts {
 
   #observe(district: District, city: City, forecasts: BorderForecasts): GreenwaveNode {
     const node = createNode({
-      ...{ id: 'gateway', isObserver: true },
+      id: 'gateway',
+      isObserver: true,
       district: { ...district, intersections: [], links: [], plans: [] },
       store: volatileStore({ id: 'gateway', incarnation: 1 }),
       transport: city.network.transport('gateway'),

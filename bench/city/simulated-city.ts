@@ -53,7 +53,9 @@ class SimulatedDistrict {
     this.#number = number;
     this.#intersections = Array.from({ length: intersections }, (_, k) => `x${k + 1}`);
     this.#engine = new StreamEngine({
-      ...{ connection, district: this.#name, keptBytesMax: KEPT_BYTES_MAX },
+      connection,
+      district: this.#name,
+      keptBytesMax: KEPT_BYTES_MAX,
       tell: (trouble) => {
         if (trouble !== undefined) process.stderr.write(`${this.#name}: ${trouble}\n`);
       },
@@ -93,19 +95,32 @@ class SimulatedDistrict {
     const sinceMs = this.#startMs - 400_000;
     const alarms = isHurt ? [{ node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs }] : [];
     return {
-      ...{ ...this.#told(), leader: 'n1', term: 3, commit: this.#events },
-      ...{ nodes: intersections, toldMs: Date.now(), present: intersections, intersections },
+      ...this.#told(),
+      leader: 'n1',
+      term: 3,
+      commit: this.#events,
+      nodes: intersections,
+      toldMs: Date.now(),
+      present: intersections,
+      intersections,
       plan: { id: this.#number % 3 === 0 ? 'evening' : 'day', cycleS: 80 },
-      ...{ unserved: [], latched: isHurt ? ['x2'] : [] },
-      ...{ flashing: isOrdered ? ['x1', 'x3'] : [], dark: [], preempted: [] },
-      ...{ orders: isOrdered ? 2 : 0, alarms, alarmCount: alarms.length },
+      unserved: [],
+      latched: isHurt ? ['x2'] : [],
+      flashing: isOrdered ? ['x1', 'x3'] : [],
+      dark: [],
+      preempted: [],
+      orders: isOrdered ? 2 : 0,
+      alarms,
+      alarmCount: alarms.length,
     };
   }
 
   #map(): DistrictMap {
     const side = Math.ceil(Math.sqrt(this.#intersections.length));
     const places = this.#intersections.map((id, k) => ({
-      ...{ id, x: (k % side) * BLOCK_M, y: Math.floor(k / side) * BLOCK_M },
+      id,
+      x: (k % side) * BLOCK_M,
+      y: Math.floor(k / side) * BLOCK_M,
     }));
     const links = places.flatMap((_, k): [number, number][] => [
       ...((k + 1) % side > 0 && k + 1 < places.length ? [[k, k + 1] as [number, number]] : []),

@@ -62,8 +62,18 @@ const isRight = ({ expected, cameMs }: JudgedForecast) =>
 
 const table = new Table({
   head: [
-    ...['control', 'change', 'n', 'within, all', 'n, nothing new', 'within'],
-    ...['latest known', 'width, s', 'likely known', 'right', 'said', 'ahead, s'],
+    'control',
+    'change',
+    'n',
+    'within, all',
+    'n, nothing new',
+    'within',
+    'latest known',
+    'width, s',
+    'likely known',
+    'right',
+    'said',
+    'ahead, s',
   ],
   style: { head: [], border: [], compact: true },
 });
@@ -74,8 +84,12 @@ const addRow = (name: string, change: string, all: readonly JudgedForecast[]) =>
   const likely = known.filter(({ expected }) => expected.likelyMs !== undefined);
   const said = likely.reduce((sum, { expected }) => sum + (expected.confidence ?? 0), 0);
   table.push([
-    ...[name, change, all.length, percent(all.filter(isWithin).length, all.length)],
-    ...[known.length, percent(known.filter(isWithin).length, known.length, 2)],
+    name,
+    change,
+    all.length,
+    percent(all.filter(isWithin).length, all.length),
+    known.length,
+    percent(known.filter(isWithin).length, known.length, 2),
     percent(bounded.length, known.length, 0),
     seconds(bounded.map(({ expected }) => (expected.latestMs ?? 0) - expected.earliestMs)),
     percent(likely.length, known.length, 0),

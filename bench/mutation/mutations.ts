@@ -51,7 +51,12 @@ const calleeOf = (node: Node): string => {
 };
 
 const OPPOSITE: Readonly<Record<string, string>> = {
-  ...{ '===': '!==', '!==': '===', '>': '>=', '>=': '>', '<': '<=', '<=': '<' },
+  '===': '!==',
+  '!==': '===',
+  '>': '>=',
+  '>=': '>',
+  '<': '<=',
+  '<=': '<',
 };
 
 export class Mutations {

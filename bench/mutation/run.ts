@@ -23,8 +23,15 @@ const vitest = await startVitest(
   'test',
   [SUITE],
   {
-    ...{ config: false, watch: false, include: [SUITE], reporters: [{}], maxWorkers: 1 },
-    ...{ testTimeout: 60_000, isolate: false, pool: 'forks', provide: { order } },
+    config: false,
+    watch: false,
+    include: [SUITE],
+    reporters: [{}],
+    maxWorkers: 1,
+    testTimeout: 60_000,
+    isolate: false,
+    pool: 'forks',
+    provide: { order },
   },
   {
     plugins: [

@@ -39,9 +39,20 @@ const membersIn = async (folder: string, count: number): Promise<Member[]> => {
   const all = places.map(({ name, peers }) => `${name}=${peers}`).join(',');
   return places.map(({ name, url, peers }) => {
     const args = [
-      ...['--name', name, '--data-dir', join(folder, name), '--initial-cluster', all],
-      ...['--listen-client-urls', url, '--advertise-client-urls', url],
-      ...['--listen-peer-urls', peers, '--initial-advertise-peer-urls', peers],
+      '--name',
+      name,
+      '--data-dir',
+      join(folder, name),
+      '--initial-cluster',
+      all,
+      '--listen-client-urls',
+      url,
+      '--advertise-client-urls',
+      url,
+      '--listen-peer-urls',
+      peers,
+      '--initial-advertise-peer-urls',
+      peers,
     ];
     return { url, args, process: new MeasuredProcess('etcd', args) };
   });

@@ -16,6 +16,12 @@ export const drivenSeconds = (dist: string, scenario: string): number =>
 /** With emissions, which `greenwave drive` asks for, too. */
 export const aloneSeconds = (scenario: string): number =>
   secondsOf(findSumo('sumo', process.env), [
-    ...['-c', scenario, '--xml-validation', 'never', '--no-step-log', '--no-warnings'],
-    ...['--device.emissions.probability', '1'],
+    '-c',
+    scenario,
+    '--xml-validation',
+    'never',
+    '--no-step-log',
+    '--no-warnings',
+    '--device.emissions.probability',
+    '1',
   ]);

@@ -80,7 +80,9 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
       });
       tell({ kind: 'server', text: `connected to ${options.nats}` });
       const reader = new CityReader({
-        ...{ connection, state, keptBytesMax: options.keep * 1_000_000 },
+        connection,
+        state,
+        keptBytesMax: options.keep * 1_000_000,
         ...listenersOf({ state, stream, tell }),
       });
       await reader.open();

@@ -232,6 +232,7 @@ const sourceOf = (
 
 /** The server writes from which stream it has fetched a message. */
 const contentOf = ({ subject, data, headers }: JsMsg) => ({
-  ...{ subject, data },
+  subject,
+  data,
   origin: headers?.get('Nats-Stream-Source').split(/[: ]/, 1)[0] ?? '',
 });

@@ -122,23 +122,31 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
       // It may be started before its server, and waits.
       tell(`looks for ${options.nats}`);
       const connection = await connectToNats(options, {
-        ...{ name: `greenwave city ${district.name}`, isPatient: true },
+        name: `greenwave city ${district.name}`,
+        isPatient: true,
       });
       tell(`connected to ${options.nats}`);
       const engine = new StreamEngine({
-        ...{ connection, district: district.name },
+        connection,
+        district: district.name,
         keptBytesMax: options.keep * 1_000_000,
         tell: (trouble) => tell(trouble === undefined ? 'the server keeps events' : trouble),
       });
       const name = randomUUID();
       const gateway = new Gateway({
-        ...{ district, engine, gateway: name },
+        district,
+        engine,
+        gateway: name,
         clock: { setTimeout, clearTimeout, wall: Date.now },
         tell: ({ text }) => tell(text),
       });
       const desk = new OperatorsDesk({
-        ...{ connection, tell, gateway: name, district: district.name },
-        ...{ keys, isOpen },
+        connection,
+        tell,
+        gateway: name,
+        district: district.name,
+        keys,
+        isOpen,
       });
       const onEvent: typeof gateway.record = (event) => {
         gateway.record(event);
@@ -161,7 +169,11 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
           const member =
             corridor !== undefined &&
             new CorridorMember({
-              ...{ corridor, district, observer, connection, tell },
+              corridor,
+              district,
+              observer,
+              connection,
+              tell,
               ...(clockBound !== undefined && { clockBound }),
             });
           await stopped;

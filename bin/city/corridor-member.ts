@@ -96,7 +96,11 @@ export class CorridorMember {
     const commonMs = observer.commonMs();
     const { minute, date } = this.#localTime(atMs);
     this.#actor.send({
-      ...{ type: 'corridor.look', atMs, boundMs, minute, state: observer.state() },
+      type: 'corridor.look',
+      atMs,
+      boundMs,
+      minute,
+      state: observer.state(),
       aheadMs: commonMs === undefined ? null : commonMs - atMs,
       days: daysOf(date, district.holidays ?? []),
     });

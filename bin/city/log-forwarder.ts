@@ -42,7 +42,10 @@ export const forwardLog = async (
     // Nothing is known from before the first part, and of what the cabinet has deleted.
     const fromMs = before ? sinceMs + lostMs : first.at;
     return {
-      ...{ ...teller, intersection, fromMs, untilMs },
+      ...teller,
+      intersection,
+      fromMs,
+      untilMs,
       ...(lostMs > 0 && { lostMs }),
       rows: events.map(({ at, code, parameter }) => [at - fromMs, code, parameter]),
     };

@@ -135,10 +135,15 @@ export class StreamEngine implements Engine {
     const { past, last } = streamsOf(district);
     const { events, logs, summary, map } = this.#subjects;
     await manager.streams.add({
-      ...{ name: past, subjects: [events, logs], max_age: KEPT_NS, max_bytes: keptBytesMax },
+      name: past,
+      subjects: [events, logs],
+      max_age: KEPT_NS,
+      max_bytes: keptBytesMax,
     });
     await manager.streams.add({
-      ...{ name: last, subjects: [summary, map], max_msgs_per_subject: 1 },
+      name: last,
+      subjects: [summary, map],
+      max_msgs_per_subject: 1,
     });
     // The centre finds the streams through the domain of this server.
     this.#domain = (await manager.getAccountInfo()).domain;

@@ -152,7 +152,10 @@ export const insecureOption = (): Option =>
 
 /** Options of every command that an operator gives to a running district. */
 export const operatorOptions = (): Option[] => [
-  ...[interfaceOption(), keyFileOption(), insecureOption(), ...natsOptions(false)],
+  interfaceOption(),
+  keyFileOption(),
+  insecureOption(),
+  ...natsOptions(false),
   new Option('--json', 'print one JSON object'),
 ];
 

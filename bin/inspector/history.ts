@@ -119,9 +119,14 @@ export class History {
       if (last.snapshot?.status !== 'active') continue;
       const { sessionId, rootId, _version } = last;
       const lost = {
-        ...{ type: '@xstate.snapshot', event: { type: 'inspector.lost' } },
+        type: '@xstate.snapshot',
+        event: { type: 'inspector.lost' },
         snapshot: { ...last.snapshot, status: 'stopped' },
-        ...{ sessionId, rootId, createdAt: `${t}`, id: null, _version },
+        sessionId,
+        rootId,
+        createdAt: `${t}`,
+        id: null,
+        _version,
       };
       const snapshot = Buffer.from(JSON.stringify(lost));
       this.#set(id, { ...actor, snapshot });

@@ -100,13 +100,17 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
   const from = Math.min(...logs.map((log) => log.from));
   const to = Math.max(...logs.map((log) => log.to));
   const measures = withoutLeftOut(wanted, {
-    ...{ detectors, file: options.detectors, days: (to - from) / DAY_MS },
+    detectors,
+    file: options.detectors,
+    days: (to - from) / DAY_MS,
     devices: new Set(logs.flatMap(({ devices }) => [...devices])),
     codes: new Set(logs.flatMap(({ codes }) => [...codes])),
   });
   const outlet = outletFor(options, measures);
   const count = countEvents({
-    ...{ measures, detectors, to },
+    measures,
+    detectors,
+    to,
     binMs: options.bin * 60_000,
     give: outlet.give,
     tellGaps: (name, gaps) => complain(`${name}: ${gapsText(gaps)}`),

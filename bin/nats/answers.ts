@@ -68,7 +68,8 @@ export const ask = async (
   { subject, limitMs, keys }: Asking,
 ): Promise<unknown> => {
   const { bytes, proof } = await partsOf(connection, JSON.stringify(question), {
-    ...{ subject, limitMs },
+    subject,
+    limitMs,
   }).catch((error: Error) => {
     if (error instanceof NoAnswerError) throw error;
     throw new NoAnswerError(error.message, error instanceof errors.NoRespondersError);
@@ -87,7 +88,8 @@ const partsOf = async (
   { subject, limitMs }: Omit<Asking, 'keys'>,
 ): Promise<{ bytes: Uint8Array; proof: string }> => {
   const answers = await connection.requestMany(subject, question, {
-    ...{ strategy: 'timer', maxWait: limitMs },
+    strategy: 'timer',
+    maxWait: limitMs,
   });
   const parts: Uint8Array[] = [];
   for await (const { data, headers: head } of answers) {

@@ -38,10 +38,15 @@ export const connectToNats = async (
 ): Promise<NatsConnection> => {
   const { nats, natsCreds } = options;
   const settings: ConnectionOptions = {
-    ...{ servers: nats, name, ...tlsOf(options) },
+    servers: nats,
+    name,
+    ...tlsOf(options),
     ...(natsCreds !== undefined && { authenticator: credsAuthenticator(contentOf(natsCreds)) }),
-    ...{ maxReconnectAttempts: -1, reconnectTimeWait: AGAIN_MS, waitOnFirstConnect: isPatient },
-    ...{ pingInterval: PING_MS, maxPingOut: 2 },
+    maxReconnectAttempts: -1,
+    reconnectTimeWait: AGAIN_MS,
+    waitOnFirstConnect: isPatient,
+    pingInterval: PING_MS,
+    maxPingOut: 2,
   };
   try {
     return await connect(settings);

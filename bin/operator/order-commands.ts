@@ -93,7 +93,9 @@ export const commandsFor = (
   }
   return [
     {
-      ...{ kind: 'order.give', intersection: place, order },
+      kind: 'order.give',
+      intersection: place,
+      order,
       ...(of !== undefined && { of }),
       ...(on !== undefined && { on }),
       ...(untilMs !== undefined && { untilMs }),

@@ -120,7 +120,9 @@ contract …
     const output = options.json
       ? JSON.stringify({
           ...summary(nodes),
-          ...{ alarms, orders, forecasts },
+          alarms,
+          orders,
+          forecasts,
           warnings: [...warnings, ...rejections, ...advice],
         })
       : [
@@ -283,7 +285,8 @@ const forecastsOf = (
   return [...told]
     .filter(({ district }) => !named || district === named.name)
     .map(({ from: node, intersection, groups, at }) => ({
-      ...{ node, intersection },
+      node,
+      intersection,
       groups: afterMs(groups, now - at),
     }))
     .sort((a, b) => (a.node < b.node ? -1 : 1));

@@ -85,7 +85,9 @@ const favour = ({ view, commit }: Place, group: string) => {
 };
 
 const planning = ({ district, view, state }: Place) => ({
-  ...{ district, numbers: view.numbers, state: state() },
+  district,
+  numbers: view.numbers,
+  state: state(),
 });
 
 const commitIfAny = ({ commit }: Place, command: Command | undefined) => command && commit(command);

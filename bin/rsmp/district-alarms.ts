@@ -9,8 +9,13 @@ const MAIN: Component = { kind: 'controller', number: 0 };
 
 /** Those about the whole controller. */
 const CODES: Readonly<Record<string, string>> = {
-  ...{ lampsLost: 'A0001', nodeLost: 'A0001', storeFailed: 'A0002', sensorsSilent: 'A0002' },
-  ...{ lampsMismatched: 'A0003', leaderless: 'A0005', lampsLatched: 'A0006' },
+  lampsLost: 'A0001',
+  nodeLost: 'A0001',
+  storeFailed: 'A0002',
+  sensorsSilent: 'A0002',
+  lampsMismatched: 'A0003',
+  leaderless: 'A0005',
+  lampsLatched: 'A0006',
 };
 const OTHER = 'A0009';
 

@@ -24,7 +24,10 @@ export const inputsOf = ({
     .map(([group, number]) => ({ number, of: `call:${group}`, group, isPreemption: false })),
   ...[...preemptions]
     .map(([group, number]) => ({
-      ...{ number: number + PREEMPTIONS_FROM, of: `preempt:${group}`, group, isPreemption: true },
+      number: number + PREEMPTIONS_FROM,
+      of: `preempt:${group}`,
+      group,
+      isPreemption: true,
     }))
     .filter(({ number }) => number <= INPUT_MAX),
 ];

@@ -155,7 +155,10 @@ export class IntersectionView {
       ...(stage > 0 && { stage }),
       ...this.#planning(),
       timetable: presentTables(this.#options.district, this.numbers, this.#options.state()),
-      ...{ routes, lastRoute: this.#lastRoute, priorities, bandTimeoutM },
+      routes,
+      lastRoute: this.#lastRoute,
+      priorities,
+      bandTimeoutM,
       version: `Greenwave ${VERSION}`,
       parameters: this.#parameters,
       count: (intervalMs) => this.#counts.count(nowMs, intervalMs),
@@ -222,8 +225,10 @@ export class IntersectionView {
     return {
       plans,
       isPlanOrdered: !isOwnChoice(plan),
-      ...{ cycleS, plan: numberOfPlan(this.numbers, plan) },
-      ...{ baseCycleS: mod(nowS, cycleS), ownCycleS: mod(nowS - offsetS, cycleS) },
+      cycleS,
+      plan: numberOfPlan(this.numbers, plan),
+      baseCycleS: mod(nowS, cycleS),
+      ownCycleS: mod(nowS - offsetS, cycleS),
     };
   }
 }

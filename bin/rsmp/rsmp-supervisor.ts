@@ -143,8 +143,14 @@ const tell = (site: SupervisorSession, line: string, say: (text: string) => void
 };
 
 const BITS = [
-  ...['manual control', 'no communication', 'failure', 'alarm of priority 2'],
-  ...['alarm of priority 3', 'in use', 'dark', 'not connected'],
+  'manual control',
+  'no communication',
+  'failure',
+  'alarm of priority 2',
+  'alarm of priority 3',
+  'in use',
+  'dark',
+  'not connected',
 ];
 
 const textOf = (site: string, message: Told): string => {

@@ -166,7 +166,9 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
     const { keyFile, insecure, interface: address } = options;
     const keys = keyFile === undefined ? insecure && { insecure } : { keyFile };
     const joining = {
-      ...{ interface: address, onEvent: follow, ...keys },
+      interface: address,
+      onEvent: follow,
+      ...keys,
       keyring: followedKeyring(district.name, address, { ...keys }, complain),
       onlyWatches: settings.onlyReads !== undefined || settings.allowed.size === 0,
     };
@@ -211,7 +213,11 @@ const settingsOf = (district: District, options: Options): SiteSettings => {
   if (trouble !== undefined) throw new OperatorError(trouble);
   const print = livePrinter();
   return {
-    ...{ district, siteId, list, ...supervisor, allowed },
+    district,
+    siteId,
+    list,
+    ...supervisor,
+    allowed,
     cores: CORE_VERSIONS.slice(0, newest + 1),
     ...(tls && { tls }),
     ...(isOpen && !insecure && { onlyReads: ONLY_READS }),
@@ -239,7 +245,9 @@ const tlsOf = ({ ca, cert, certKey, supervisor }: Options): ConnectionOptions | 
     throw new OperatorError('--cert and --cert-key are for TLS: name --ca, too');
   }
   return {
-    ...{ ca: contentOf(ca), minVersion: 'TLSv1.2', servername: serverName(supervisor.host) },
+    ca: contentOf(ca),
+    minVersion: 'TLSv1.2',
+    servername: serverName(supervisor.host),
     ...(cert !== undefined && { cert: contentOf(cert) }),
     ...(certKey !== undefined && { key: contentOf(certKey) }),
   };

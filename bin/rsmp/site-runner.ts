@@ -90,7 +90,9 @@ export class SiteRunner {
     this.#observer = observer;
     this.#alarms = alarms;
     this.view = new IntersectionView({
-      ...{ district, intersection, state: () => observer.state() },
+      district,
+      intersection,
+      state: () => observer.state(),
       commonMs: () => observer.commonMs(),
       nowMs: () => Date.now() + this.#aheadMs,
     });
@@ -105,7 +107,12 @@ export class SiteRunner {
       },
     );
     this.#place = {
-      ...{ district, names, codes, forcedMs, view: this.view, priorities: this.#priorities },
+      district,
+      names,
+      codes,
+      forcedMs,
+      view: this.view,
+      priorities: this.#priorities,
       state: () => observer.state(),
       commit: (command) =>
         observer.commit(command).finally(() => {
@@ -124,15 +131,23 @@ export class SiteRunner {
     this.#memory = state === undefined ? undefined : new MemoryFile(state, names.site, complain);
     this.#site = new Site({
       memory: this.#memory?.read(),
-      ...{ names, list: settings.list, cores: settings.cores, timing: settings.timing },
-      ...{ clock: realClock, equipment: this.#equipment(), kept: settings.kept },
+      names,
+      list: settings.list,
+      cores: settings.cores,
+      timing: settings.timing,
+      clock: realClock,
+      equipment: this.#equipment(),
+      kept: settings.kept,
       newId: randomUUID,
       write: (text) => this.#link.write(text),
       close: (reason) => this.#link.close(reason),
       note: complain,
     });
     this.#link = new Link({
-      ...{ host, port, againMsMax, ...(tls && { tls }) },
+      host,
+      port,
+      againMsMax,
+      ...(tls && { tls }),
       opened: () => this.#site.opened(),
       closed: (reason) => this.#closed(reason),
       heard: (text) => this.#site.receive(text),

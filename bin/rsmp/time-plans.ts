@@ -17,7 +17,8 @@ const timingsAt = (id: string, { cycleS, intersections }: Plan, filed: FiledPlan
   const planned = intersections.find((one) => one.id === id);
   const before = filed?.intersections.find((one) => one.id === id)?.splits ?? [];
   return {
-    ...{ cycleS, offsetS: planned?.offsetS ?? 0 },
+    cycleS,
+    offsetS: planned?.offsetS ?? 0,
     extensionsS: (planned?.splits ?? []).map(({ stage, splitS }) => {
       const former = before.find((split) => split.stage === stage)?.splitS ?? splitS;
       return Math.max(0, Math.round(splitS - former));

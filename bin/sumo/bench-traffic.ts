@@ -208,7 +208,10 @@ const rowOf = async (
   const teleportS = options.teleport === 0 ? -1 : options.teleport;
   const figures = await asOperatorError(async () =>
     runOwnPrograms(await readScenario(file, options), {
-      ...{ control: own, seed, teleportS, amberS },
+      control: own,
+      seed,
+      teleportS,
+      amberS,
       redClearanceS: options.redClearance === 'network' ? 0 : options.redClearance,
     }),
   );
@@ -222,10 +225,22 @@ const runDrive = async (
   { sense, redClearance, minGreen, teleport, reach }: Options,
 ): Promise<Row> => {
   const args = [
-    ...['drive', file, '--json', '--control', run.control, '--sense', sense],
-    ...['--seed', `${run.seed}`, '--teleport', `${teleport}`],
+    'drive',
+    file,
+    '--json',
+    '--control',
+    run.control,
+    '--sense',
+    sense,
+    '--seed',
+    `${run.seed}`,
+    '--teleport',
+    `${teleport}`,
     ...(run.amberS === undefined ? [] : ['--amber', `${run.amberS}`]),
-    ...['--red-clearance', `${redClearance}`, '--min-green', `${minGreen}`],
+    '--red-clearance',
+    `${redClearance}`,
+    '--min-green',
+    `${minGreen}`,
     ...(reach === undefined ? [] : ['--reach', reach]),
   ];
   const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, CITY_FLAGS);

@@ -181,7 +181,9 @@ const purdueOfBusiest = (
     .flatMap(({ id, groups }) =>
       groups.map((group) =>
         approachOf(record, {
-          ...{ name: `${id}, ${group.id}`, intersection: id, groups: [group.id] },
+          name: `${id}, ${group.id}`,
+          intersection: id,
+          groups: [group.id],
         }),
       ),
     )

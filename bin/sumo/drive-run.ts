@@ -149,7 +149,7 @@ const driveIn = async (folder: string, options: DriveOptions): Promise<DriveOutc
     sights: true,
     environment: process.env,
     ...(gui && { program: 'sumo-gui' as const }),
-    args: [...['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`], ...results.args],
+    args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
   });
   const reds = new LongestRed();
   const record = new Recording(district, scenario.roads, diagrams?.span);

@@ -179,7 +179,8 @@ const driveScenario = async (file: string, options: Options): Promise<DriveOutco
       : splitCity(filed, most).districts.map((part) => soundDistrict(part, scenario));
   return drive({
     scenario,
-    ...{ district, parts },
+    district,
+    parts,
     sensing: options.sense,
     seed: options.seed,
     endS: options.until ?? scenario.endS,

@@ -33,10 +33,16 @@ export const geojsonExport = (
     id,
     geometry: { type: 'Point', coordinates: placeOf(position) },
     properties: {
-      ...{ id, name: numbers.get(id)?.name, number: numbers.get(id)?.device },
-      ...{ node, nodes, control },
+      id,
+      name: numbers.get(id)?.name,
+      number: numbers.get(id)?.device,
+      node,
+      nodes,
+      control,
       groups: groups.map((group) => ({
-        ...{ id: group.id, kind: group.kind, number: numbers.get(id)?.groups.get(group.id) },
+        id: group.id,
+        kind: group.kind,
+        number: numbers.get(id)?.groups.get(group.id),
       })),
       stages: stages.map((stage) => stage.id),
       plans: plans.flatMap((plan) => {

@@ -24,10 +24,23 @@ export const runOwnPrograms = async (scenario: SumoScenario, options: OwnOptions
     const results = await Results.in(folder, scenario);
     await writeFile(programs, ownProgramsFile(scenario.roads, options));
     await promisify(execFile)(findSumo('sumo', process.env), [
-      ...['-c', file, '--additional-files', [...additional, programs].join(',')],
-      ...['--begin', `${beginS}`, ...(endS === undefined ? [] : ['--end', `${endS}`])],
-      ...['--seed', `${options.seed}`, '--time-to-teleport', `${options.teleportS}`],
-      ...['--no-step-log', 'true', '--no-warnings', 'true', '--xml-validation', 'never'],
+      '-c',
+      file,
+      '--additional-files',
+      [...additional, programs].join(','),
+      '--begin',
+      `${beginS}`,
+      ...(endS === undefined ? [] : ['--end', `${endS}`]),
+      '--seed',
+      `${options.seed}`,
+      '--time-to-teleport',
+      `${options.teleportS}`,
+      '--no-step-log',
+      'true',
+      '--no-warnings',
+      'true',
+      '--xml-validation',
+      'never',
       ...results.args,
     ]);
     return await results.read();

@@ -19,7 +19,9 @@ const statusSchema = Type.Object({
   ),
   alarms: Type.Array(
     Type.Object({
-      ...{ alarm: text, about: Type.Optional(text), sinceMs: Type.Number() },
+      alarm: text,
+      about: Type.Optional(text),
+      sinceMs: Type.Number(),
       nodes: Type.Array(text),
     }),
   ),

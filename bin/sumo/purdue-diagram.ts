@@ -109,7 +109,10 @@ const panel = (approach: Approach, place: number, { span, beginS }: Purdue): str
     ]),
     shortName(approach.name, NAME_CHARACTERS, { x: plot.left, y: top - 8, class: 'strong' }),
     words(figuresOf(approach, cycles), {
-      ...{ x: plot.right, y: top - 8, class: 'small', 'text-anchor': 'end' },
+      x: plot.right,
+      y: top - 8,
+      class: 'small',
+      'text-anchor': 'end',
     }),
     timeAxisTitle(plot),
   ]);

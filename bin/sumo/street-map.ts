@@ -23,10 +23,18 @@ export const isStreetMap = (head: string): boolean =>
   /^\s*(<\?xml[^>]*>\s*)?(<!--[\s\S]*?-->\s*)*<osm[\s>]/.test(head);
 
 const OPTIONS = [
-  ...['--xml-validation', 'never', '--no-warnings'],
+  '--xml-validation',
+  'never',
+  '--no-warnings',
   // Maps show signals beside the crossing, where each street stops.
-  ...['--tls.guess-signals', '--tls.discard-simple', '--tls.join', '--junctions.join'],
-  ...['--geometry.remove', '--ramps.guess', '--sidewalks.guess', '--crossings.guess'],
+  '--tls.guess-signals',
+  '--tls.discard-simple',
+  '--tls.join',
+  '--junctions.join',
+  '--geometry.remove',
+  '--ramps.guess',
+  '--sidewalks.guess',
+  '--crossings.guess',
 ];
 
 /** Throws `SumoError` when `netconvert` is missing or fails, or the map has no signals. */

@@ -6,7 +6,10 @@
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 
 const SPECIAL: Readonly<Record<string, string>> = {
-  ...{ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' },
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
 };
 
 const escaped = (textElement: string): string =>
@@ -110,16 +113,22 @@ export const sheetOf = (
   `${element(
     'svg',
     {
-      ...{ xmlns: 'http://www.w3.org/2000/svg', viewBox: `0 0 ${width} ${height}` },
-      ...{ width, height, role: 'img' },
+      xmlns: 'http://www.w3.org/2000/svg',
+      viewBox: `0 0 ${width} ${height}`,
+      width,
+      height,
+      role: 'img',
     },
     [
-      ...['\n', element('title', {}, [escaped(`${title}. ${subtitle}`)])],
+      '\n',
+      element('title', {}, [escaped(`${title}. ${subtitle}`)]),
       element('style', {}, [STYLE]),
-      ...[box([0, 0], [width, height], 'paper'), '\n'],
+      box([0, 0], [width, height], 'paper'),
+      '\n',
       words(title, { x: 20, y: 30, class: 'title' }),
       words(subtitle, { x: 20, y: 50, class: 'small' }),
-      ...['\n', ...children.map((one) => `${one}\n`)],
+      '\n',
+      ...children.map((one) => `${one}\n`),
     ],
   )}\n`;
 
@@ -174,7 +183,10 @@ export const timeAxis = (
 
 export const timeAxisTitle = ({ left, right, bottom }: Plot): string =>
   words('time of day in the scenario (h:min:s)', {
-    ...{ x: (left + right) / 2, y: bottom + 34, class: 'small', 'text-anchor': 'middle' },
+    x: (left + right) / 2,
+    y: bottom + 34,
+    class: 'small',
+    'text-anchor': 'middle',
   });
 
 interface Upright {

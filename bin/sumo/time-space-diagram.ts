@@ -98,7 +98,8 @@ export const timeSpaceSvg = (drawn: TimeSpace): string => {
     ...ways.flatMap(({ way, stops }, place) =>
       way.stops.map(({ distanceM }, k) =>
         words(`${stops[k]?.onGreenPercent.toFixed(0)} % on green`, {
-          ...{ x: plot.right + 8, y: y(distanceM) + (place === 0 ? -3 : 11) },
+          x: plot.right + 8,
+          y: y(distanceM) + (place === 0 ? -3 : 11),
           class: `${kindOf(place)} small`,
         }),
       ),

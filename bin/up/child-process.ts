@@ -35,10 +35,18 @@ export const nodeArguments = (node: string, where: Place, options: NodeOptions):
   const intersection = district.intersections.find((one) => nodesOf(one).includes(node));
   const { interface: address, ttl, inspect, contents, insecure } = options;
   return [
-    ...['node', file, node, '--json'],
-    ...['--interface', address, '--ttl', `${ttl}`],
-    ...['--data', join(data, node)],
-    ...['--lamps', cabinetSocket(district, intersection?.id ?? '')],
+    'node',
+    file,
+    node,
+    '--json',
+    '--interface',
+    address,
+    '--ttl',
+    `${ttl}`,
+    '--data',
+    join(data, node),
+    '--lamps',
+    cabinetSocket(district, intersection?.id ?? ''),
     ...(inspect === undefined ? [] : ['--inspect', inspect]),
     // The page shows the contents of messages.
     ...(contents === true || isPageWanted(options) ? ['--contents'] : []),
@@ -54,7 +62,11 @@ export const crashArguments = ({ crashes }: Pick<NodeOptions, 'crashes'>): strin
 
 /** The arguments of `greenwave` for the lamp driver of the whole district. */
 export const lampsArguments = ({ file, data }: Place, options: NodeOptions): string[] => [
-  ...['lamps', file, '--latch', join(data, 'latches'), '--json'],
+  'lamps',
+  file,
+  '--latch',
+  join(data, 'latches'),
+  '--json',
   ...keyFileArguments(options),
   ...crashArguments(options),
 ];

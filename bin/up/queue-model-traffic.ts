@@ -34,7 +34,9 @@ export class QueueModelTraffic implements TrafficSource {
       tell({ t: Date.now(), node: 'traffic', kind: 'error', message }),
     );
     this.#life = new DistrictTraffic({
-      ...{ district, perHour: demand, sense: this.#doors.tell },
+      district,
+      perHour: demand,
+      sense: this.#doors.tell,
       chance: (name) => random(seed, name).next,
       startMs: performance.now(),
       sensing: 'vehicles',

@@ -22,8 +22,12 @@ const addressText = ({ host, port }: GatewayOptions['supervisor']): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
 const gatewayArguments = (file: string, options: GatewayOptions): string[] => [
-  ...['rsmp', file, '--supervisor', addressText(options.supervisor)],
-  ...['--interface', options.interface],
+  'rsmp',
+  file,
+  '--supervisor',
+  addressText(options.supervisor),
+  '--interface',
+  options.interface,
   ...keyFileArguments(options),
   ...(options.insecure ? ['--insecure'] : []),
 ];

@@ -118,7 +118,9 @@ export class SumoTraffic implements TrafficSource {
       this.#results = results;
       this.#street = await asOperatorError(() =>
         startScenario({
-          ...{ scenario, sensing, intersections: district.intersections },
+          scenario,
+          sensing,
+          intersections: district.intersections,
           environment: process.env,
           ...(gui && { program: 'sumo-gui' as const }),
           args: [...args, ...results.args],

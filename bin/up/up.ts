@@ -119,7 +119,8 @@ const setUp = async (file: string | undefined, options: Options): Promise<Distri
   const named = file ?? shippedDistrict;
   const district = readDistrict(named);
   return {
-    ...{ file: named, district },
+    file: named,
+    district,
     traffic: ({ tell }) =>
       options.traffic ? new QueueModelTraffic({ district, ...options, tell }) : undefined,
   };

@@ -106,7 +106,9 @@ const choose = async (names: readonly string[], output: string): Promise<Origin[
  */
 const chartText = (all: readonly Generated[], file: string): string => {
   const fresh = all.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
-    ...{ machine, counts, uncovered },
+    machine,
+    counts,
+    uncovered,
   }));
   const byMachine = new Map([...chartIn(file), ...fresh].map((one) => [one.machine, one]));
   return `${JSON.stringify([...byMachine.values()])}\n`;

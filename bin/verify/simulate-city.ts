@@ -34,7 +34,8 @@ export const runCity = async ({
   const sum = (of: (outcome: CityOutcome) => number) =>
     outcomes.reduce((total, outcome) => total + of(outcome), 0);
   const total = {
-    ...{ districts, seed: options.seed },
+    districts,
+    seed: options.seed,
     virtualSeconds: sum(({ virtualSeconds }) => virtualSeconds),
     events: sum(({ events }) => events),
     gaps: sum(({ gaps }) => gaps),

@@ -78,7 +78,9 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .option('--nodes <count>', 'number of nodes', wholeNumber(1, NODES_MAX), 9)
   .addOption(
     new Option('--district <file>', 'a district of your own (default: a made-up town)').conflicts([
-      ...['nodes', 'shared', 'sharers'],
+      'nodes',
+      'shared',
+      'sharers',
     ]),
   )
   .option(
@@ -138,9 +140,14 @@ const run = (options: Options): Promise<boolean> => {
   chooseSteps({ reference: options.reference === true, report: log });
   if (options.city !== undefined) {
     return runCity({
-      ...{ seed: options.seed, nodes: options.nodes, faults: options.faults },
-      ...{ durationMs: durationMsOf(options), districts: options.city },
-      ...{ isJson: options.json === true, print: printer(), tell: progress() },
+      seed: options.seed,
+      nodes: options.nodes,
+      faults: options.faults,
+      durationMs: durationMsOf(options),
+      districts: options.city,
+      isJson: options.json === true,
+      print: printer(),
+      tell: progress(),
     });
   }
   return options.seeds ? runMany(options.seeds, options) : runOne(options.seed, options);

@@ -64,7 +64,10 @@ export const readMachines = async (path: string, output: string): Promise<Origin
     const eventDomain = { ...plain, ...module.alphabets?.[exported] };
     return {
       subject: { name, machine, eventDomain },
-      ...{ machine: name, exported, from: towards(output, path), library: 'greenwave/generate' },
+      machine: name,
+      exported,
+      from: towards(output, path),
+      library: 'greenwave/generate',
       by: `greenwave generate ${path}`,
     };
   });

@@ -28,8 +28,10 @@ const ASPECT = 1.6;
 
 const rectangleOf = ({ intersections }: DistrictMap): Rectangle => {
   let [left, low, right, high] = [
-    ...[Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY],
-    ...[Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY],
+    Number.POSITIVE_INFINITY,
+    Number.POSITIVE_INFINITY,
+    Number.NEGATIVE_INFINITY,
+    Number.NEGATIVE_INFINITY,
   ] as [number, number, number, number];
   for (const { x, y } of intersections) {
     [left, right] = [Math.min(left, x), Math.max(right, x)];
@@ -89,8 +91,10 @@ const widthOf = ({ left, right }: Rectangle): number => right - left;
 const heightOf = ({ low, high }: Rectangle): number => high - low;
 
 const moved = ({ left, low, right, high }: Rectangle, [x, y]: Place): Rectangle => ({
-  ...{ left: left + x, low: low + y },
-  ...{ right: right + x, high: high + y },
+  left: left + x,
+  low: low + y,
+  right: right + x,
+  high: high + y,
 });
 
 const around = (all: readonly Rectangle[]): Rectangle => ({

@@ -232,7 +232,13 @@ export const corridorMachine = setup({
   id: 'corridor',
   context: ({ input }) => ({
     ...input,
-    ...{ heard: [], plan: null, own: null, part: null, basis: [], known: null, told: null },
+    heard: [],
+    plan: null,
+    own: null,
+    part: null,
+    basis: [],
+    known: null,
+    told: null,
   }),
   initial: 'unsure',
   on: {

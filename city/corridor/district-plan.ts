@@ -38,7 +38,13 @@ export interface Present {
 export const ownPlan = ({ plans }: Filed, { state, minute, days }: Present): Plan =>
   nextPlan({
     filed: withOrderedHours(plans, state.timetable),
-    ...{ state, minute, days, term: 0, count: 0, reports: [], absences: [] },
+    state,
+    minute,
+    days,
+    term: 0,
+    count: 0,
+    reports: [],
+    absences: [],
   });
 
 /** The intersections along the busiest street that ends at `id`; itself, if there is none. */

@@ -54,7 +54,8 @@ const unpacked = (path: string, bytes: Buffer, note: (text: string) => void): Bu
 const codecs = async () => (await import('hyparquet-compressors')).compressors;
 
 const memorySource = (name: string, bytes: Buffer): LogSource => ({
-  ...{ name, codecs },
+  name,
+  codecs,
   byteLength: bytes.length,
   slice: async (start, end) => new Uint8Array(bytes.subarray(start, end)).buffer,
   async *stream() {
@@ -63,7 +64,9 @@ const memorySource = (name: string, bytes: Buffer): LogSource => ({
 });
 
 const fileSource = (name: string, byteLength: number): LogSource => ({
-  ...{ name, byteLength, codecs },
+  name,
+  byteLength,
+  codecs,
   slice: async (start, end = byteLength) => {
     const file = await open(name);
     try {

@@ -36,7 +36,9 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
   const names = new Map([...numbers.intersections].map(([id, { device }]) => [`${device}`, id]));
   const onWall = wallClockIn();
   const logged = ({ device, at, ...event }: LogEvent): LogEvent => ({
-    ...{ ...event, at: Math.round(onWall(at)), device: names.get(device) ?? device },
+    ...event,
+    at: Math.round(onWall(at)),
+    device: names.get(device) ?? device,
   });
   const eventsOf = (line: JournalLine | Opening) =>
     'kind' in line ? journal.read(line).map(logged) : [];

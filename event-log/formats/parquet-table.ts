@@ -39,13 +39,11 @@ export async function* readParquet<Column extends string>(
       const chunks: unknown[] = [];
       await whole(source, () =>
         parquetRead({
-          ...{
-            file: source,
-            metadata,
-            ...(compressors && { compressors }),
-            columns: [given[place] ?? ''],
-            ...rows,
-          },
+          file: source,
+          metadata,
+          ...(compressors && { compressors }),
+          columns: [given[place] ?? ''],
+          ...rows,
           onChunk: ({ columnData }) => {
             for (let k = 0; k < columnData.length; k += 1) chunks.push(columnData[k]);
           },

@@ -52,8 +52,13 @@ export const detectorHealth: Measure = {
           const isAnomaly = anomalyAmong(judged.map(({ resid }) => resid));
           for (const { at, total, resid, prediction } of judged) {
             give({
-              ...{ TimeStamp: new Date(at), DeviceId: device, Detector, Total: total },
-              ...{ resid, prediction, anomaly: isAnomaly(resid) },
+              TimeStamp: new Date(at),
+              DeviceId: device,
+              Detector,
+              Total: total,
+              resid,
+              prediction,
+              anomaly: isAnomaly(resid),
             });
           }
         }

@@ -18,7 +18,12 @@ export const fullPed: Measure = {
   name: 'full_ped',
   title: 'walks, pushes of buttons, and an estimate of the people who crossed',
   columns: [
-    ...['TimeStamp', 'DeviceId', 'Phase', 'PedServices', 'PedActuation', 'Unique_Actuations'],
+    'TimeStamp',
+    'DeviceId',
+    'Phase',
+    'PedServices',
+    'PedActuation',
+    'Unique_Actuations',
     'Estimated_Volumes',
   ],
   isBinned: true,
@@ -51,8 +56,12 @@ export const fullPed: Measure = {
             const inHour = places.reduce((sum, ms) => sum + counts.at(bin + ms, phase).people, 0);
             const share = inHour === 0 ? 0 : people / inHour;
             give({
-              ...{ TimeStamp: new Date(bin), DeviceId, Phase: phase },
-              ...{ PedServices: walks, PedActuation: pushes, Unique_Actuations: people },
+              TimeStamp: new Date(bin),
+              DeviceId,
+              Phase: phase,
+              PedServices: walks,
+              PedActuation: pushes,
+              Unique_Actuations: people,
               Estimated_Volumes: pushing(inHour) * share + NOT_PUSHING / binsInHour,
             });
           }

@@ -126,7 +126,13 @@ const STATES: Readonly<Record<number, (parameter: number) => readonly string[]>>
   175: () => ['Alarm Group State'],
 };
 const FLASH = [
-  ...['Other', 'Not Flash', 'Automatic', 'Local Manual', 'Fault Monitor', 'MMU', 'Startup'],
+  'Other',
+  'Not Flash',
+  'Automatic',
+  'Local Manual',
+  'Fault Monitor',
+  'MMU',
+  'Startup',
   'Preempt',
 ];
 const ALARMS = [

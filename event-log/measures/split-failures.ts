@@ -14,7 +14,12 @@ export const splitFailures: Measure = {
   name: 'split_failures',
   title: 'cycles in which not all who waited got through',
   columns: [
-    ...['TimeStamp', 'DeviceId', 'Phase', 'Green_Time', 'Green_Occupancy', 'Red_Occupancy'],
+    'TimeStamp',
+    'DeviceId',
+    'Phase',
+    'Green_Time',
+    'Green_Occupancy',
+    'Red_Occupancy',
     'Split_Failure',
   ],
   purpose: 'Presence',
@@ -48,7 +53,9 @@ export const splitFailures: Measure = {
         end();
         for (const [TimeStamp, Phase, { cycles, s, green, red, failures }] of sums) {
           give({
-            ...{ TimeStamp, DeviceId: cabinet.device, Phase },
+            TimeStamp,
+            DeviceId: cabinet.device,
+            Phase,
             Green_Time: s / cycles,
             Green_Occupancy: green / cycles,
             Red_Occupancy: red / cycles,

@@ -61,7 +61,9 @@ const ownPart = (node: string, { intersection, numbers, planNumber }: Recorded):
     intersection: { ...intersection, groups },
     numbers: {
       ...numbers,
-      ...{ groups: own(phases), calls: own(calls), preemptions: own(preemptions) },
+      groups: own(phases),
+      calls: own(calls),
+      preemptions: own(preemptions),
     },
   };
 };

@@ -13,8 +13,12 @@ const QUARTER_MS = 15 * 60_000;
 export const wallClockIn = (timeZone?: string): ((at: number) => number) => {
   const format = new Intl.DateTimeFormat('en', {
     ...(timeZone !== undefined && { timeZone }),
-    ...{ year: 'numeric', month: 'numeric', day: 'numeric' },
-    ...{ hour: 'numeric', minute: 'numeric', hourCycle: 'h23' },
+    year: 'numeric',
+    month: 'numeric',
+    day: 'numeric',
+    hour: 'numeric',
+    minute: 'numeric',
+    hourCycle: 'h23',
   });
   let quarter = Number.NaN;
   let offsetMs = 0;

@@ -58,7 +58,9 @@ export const measuresOf = (
     minutes.set(minute, [...(minutes.get(minute) ?? []), s]);
   }
   return {
-    ...{ cycles, arrivals, greens },
+    cycles,
+    arrivals,
+    greens,
     onGreen: meanOf(arrivals.map(({ isOnGreen }) => (isOnGreen ? 1 : 0))),
     delays: [...minutes].map(([atMs, some]) => ({ atMs, meanS: meanOf(some) ?? 0 })),
     meanDelayS: meanOf(waits.map(({ s }) => s)),

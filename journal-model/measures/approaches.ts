@@ -55,7 +55,9 @@ export const approachesOf = (
     .map((group) => ({
       name: `signal group ${group.id}`,
       groups: [group.id],
-      ...{ lanes: [], lengthM: 0, speedMps: SPEED_MPS },
+      lanes: [],
+      lengthM: 0,
+      speedMps: SPEED_MPS,
     }));
 };
 

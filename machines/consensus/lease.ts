@@ -136,12 +136,19 @@ const byNode = (a: Voter, b: Voter) =>
 
 const rejectRead = ({ owner, ticket }: Read, problem: string): Emitted => ({
   type: 'lease.answered',
-  ...{ owner, ticket, problems: [problem], transient: true },
+  owner,
+  ticket,
+  problems: [problem],
+  transient: true,
 });
 
 const answerRead = ({ owner, ticket }: Read, { commit }: Context): Emitted => ({
   type: 'lease.answered',
-  ...{ owner, ticket, index: commit.index, problems: [], transient: false },
+  owner,
+  ticket,
+  index: commit.index,
+  problems: [],
+  transient: false,
 });
 
 const noWaitingReads = { waiting: [], granted: [], rounds: 0 };

@@ -169,7 +169,10 @@ export const timekeeperMachine = setup({
       const groupMs = event.at + (context.estimates.at(-1)?.offsetMs ?? 0);
       const message = {
         type: 'timekeeper.tell' as const,
-        ...{ term, sentMs: event.sentMs, groupMs, life: event.incarnation },
+        term,
+        sentMs: event.sentMs,
+        groupMs,
+        life: event.incarnation,
       };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
       const { heard, from: peer } = event;

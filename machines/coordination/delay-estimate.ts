@@ -49,7 +49,9 @@ export const expectedDelayS = (
     const [intersection, flows] = [known.get(one.id), measured.get(one.id)];
     if (!intersection || !flows) continue;
     planned.set(one.id, {
-      ...{ intersection, flows, plan: one },
+      intersection,
+      flows,
+      plan: one,
       turns: stageWindows(intersection, one.splits),
     });
   }

@@ -58,7 +58,8 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
     return { intersection, stages, flows };
   });
   const planWith = (cycleS: number): Plan => ({
-    ...{ id, cycleS },
+    id,
+    cycleS,
     intersections: planIntersections(tasks, corridors, cycleS),
   });
   const bestS = commonCycle(tasks);
@@ -98,7 +99,9 @@ const planIntersections = (
   });
   const offsets = offsetsOf(planned, corridors, cycleS);
   return planned.map(({ intersection: { id }, splits }) => ({
-    ...{ id, offsetS: offsets.get(id) ?? 0, splits },
+    id,
+    offsetS: offsets.get(id) ?? 0,
+    splits,
   }));
 };
 

@@ -40,7 +40,8 @@ export const digestsOf = (
 
 /** All contracts that are accepted in the node's own group. */
 export const acceptedBy = ({ contract, former, next }: Digests): string[] => [
-  ...[contract, ...former],
+  contract,
+  ...former,
   ...(next === null ? [] : [next]),
 ];
 

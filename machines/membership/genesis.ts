@@ -281,7 +281,10 @@ export const genesisMachine = setup({
       enqueue.assign({ ticket: ticket + 1 });
       enqueue.emit({
         type: 'storage.write',
-        ...{ owner: 'genesis', ticket: ticket + 1, puts, removes: [] },
+        owner: 'genesis',
+        ticket: ticket + 1,
+        puts,
+        removes: [],
       });
     }),
     writeGroup: enqueueActions(({ context: { group, voters, ticket }, enqueue }) => {
@@ -289,7 +292,10 @@ export const genesisMachine = setup({
       enqueue.assign({ ticket: ticket + 1 });
       enqueue.emit({
         type: 'storage.write',
-        ...{ owner: 'genesis', ticket: ticket + 1, puts, removes: [] },
+        owner: 'genesis',
+        ticket: ticket + 1,
+        puts,
+        removes: [],
       });
     }),
     sendPrepare: enqueueActions(({ context: { district, promised }, enqueue }) => {

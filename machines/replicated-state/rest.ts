@@ -116,8 +116,14 @@ export const beginRest = (
   );
   const added = groups.map(
     ({ id: group }): Interval => ({
-      ...{ group, permissive: false, fromMs, untilMs, byOrder: true },
-      ...{ node: nodes?.[group] ?? '', term, released: false },
+      group,
+      permissive: false,
+      fromMs,
+      untilMs,
+      byOrder: true,
+      node: nodes?.[group] ?? '',
+      term,
+      released: false,
     }),
   );
   // The stages go on where they were.

@@ -245,7 +245,11 @@ const controllerStateOf = (
   walks: readonly string[],
 ): ControllerState => {
   const situation = {
-    ...{ intersection, plan: outlook.state.plan ?? null, offsetMs: 0, now: null, calls: [] },
+    intersection,
+    plan: outlook.state.plan ?? null,
+    offsetMs: 0,
+    now: null,
+    calls: [],
     walks,
   };
   // If all stages are served on call and nobody calls, every stage has its turn: all red would

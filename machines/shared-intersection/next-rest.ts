@@ -35,8 +35,12 @@ export const nextRest = (
   const untilMs = Math.min(Math.max(leastMs, fromMs + tail) + PIECE_MS, sinceMs + scale.horizonMs);
   if (untilMs <= Math.max(fromMs + tail, isExtended ? own.untilMs : 0)) return undefined;
   return {
-    ...{ kind: 'right.rest', intersection: intersection.id, term: scale.term, nowMs },
+    kind: 'right.rest',
+    intersection: intersection.id,
+    term: scale.term,
+    nowMs,
     present: nodes.map((node) => ({ node, sinceMs: present[node] ?? nowMs })),
-    ...{ fromMs, untilMs },
+    fromMs,
+    untilMs,
   };
 };

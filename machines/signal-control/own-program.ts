@@ -89,7 +89,10 @@ const readProgram = (
     const change = changeOf(spans, startMs, span.fromMs, cycleMs);
     const [from, to] = [stages.at(k - 1) as Stage, stages[k] as Stage];
     return {
-      ...{ stage: to, fromMs: span.fromMs, untilMs: span.untilMs, changeMs },
+      stage: to,
+      fromMs: span.fromMs,
+      untilMs: span.untilMs,
+      changeMs,
       owedMs: owedMs(intersection, runs, { span, cycleMs }),
       ...(!isUsual(intersection, [from, to], { changeMs, change }) && { change }),
     };
@@ -126,7 +129,8 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
           { lamp: 'red', atMs: Math.min(redMs + (clearMs.get(run.group) ?? 0), nextMs) },
         ];
     return all.map(({ lamp, atMs }) => ({
-      ...{ group: run.group, lamp },
+      group: run.group,
+      lamp,
       atMs: Math.round(mod(atMs, cycleMs)) % cycleMs,
     }));
   });
@@ -306,7 +310,10 @@ export const followingStep = (running: Running): Green => {
   }
   const fromMs = now.untilMs + step.changeMs;
   return {
-    ...{ stage: step.stage, fromMs, step: place, ...adrift },
+    stage: step.stage,
+    fromMs,
+    step: place,
+    ...adrift,
     untilMs: fromMs + lengthMs(running, { place, fromMs, isWhole: false }),
     ...(step.change && { change: step.change }),
     ...(step.owedMs > 0 && { owedMs: step.owedMs }),

@@ -33,7 +33,8 @@ export const forecastSignals = (situation: Situation, at: number): GroupForecast
       end: end && upToCall(end, callMs),
     };
     return {
-      ...{ group: group.id, isGreen: isGreen(shown?.[group.id]) },
+      group: group.id,
+      isGreen: isGreen(shown?.[group.id]),
       ...toldChanges(changes, at),
     };
   });

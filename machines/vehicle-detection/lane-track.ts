@@ -128,18 +128,23 @@ export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
   noDepartureS < (yields ? YIELDED_S : PASSED_S);
 
 export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => ({
-  ...{ lane, groups, cars: [], behind: [], stands: false, idleS: 0, came: 0 },
-  ...{
-    noDepartureS: YIELDED_S,
-    redS: 0,
-    yields: false,
-    fullS: 0,
-    counts: [],
-    credit: 0,
-    passed: 0,
-    needs: groups,
-  },
-  ...{ turns: groups.map(() => 0), departed: 0 },
+  lane,
+  groups,
+  cars: [],
+  behind: [],
+  stands: false,
+  idleS: 0,
+  came: 0,
+  noDepartureS: YIELDED_S,
+  redS: 0,
+  yields: false,
+  fullS: 0,
+  counts: [],
+  credit: 0,
+  passed: 0,
+  needs: groups,
+  turns: groups.map(() => 0),
+  departed: 0,
 });
 
 /** The vehicles one step later, if nothing holds them up. */
@@ -161,7 +166,14 @@ export const finishStep = (
   // its greens, it waits for room ahead.
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : was.needs;
   return {
-    ...{ ...was, fullS: 0, counts: [], behind: [], ...rest, lane, groups, idleS },
+    ...was,
+    fullS: 0,
+    counts: [],
+    behind: [],
+    ...rest,
+    lane,
+    groups,
+    idleS,
     cars: cars.slice(0, CARS_MAX),
     needs: left > 0 || cars.length === 0 ? groups : narrowed,
     noDepartureS: left > 0 ? 0 : Math.min(YIELDED_S, was.noDepartureS + stepS),

@@ -139,8 +139,14 @@ const silentReport = ({ sensor, lanes, groups }: Named): SensorReport => {
   return { sensor, lanes, groups, isActive: false, isCovered: false, isImplausible: false };
 };
 const newSensor = {
-  ...{ fault: null, idleS: 0, longestIdleS: 0, pauses: 0 },
-  ...{ coveredS: 0, coveredLitS: 0, clearS: 0, implausible: 0 },
+  fault: null,
+  idleS: 0,
+  longestIdleS: 0,
+  pauses: 0,
+  coveredS: 0,
+  coveredLitS: 0,
+  clearS: 0,
+  implausible: 0,
 };
 
 const reportsOf = ({ sensing, stepS, readings, people = [] }: Read): SensorReport[] => {

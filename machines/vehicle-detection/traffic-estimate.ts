@@ -139,8 +139,11 @@ export const estimateTraffic = (
   const of = (is: (known: GroupState) => boolean) => groups.filter(is).map(({ group }) => group);
   return {
     estimator: {
-      ...{ waits: seen.waits, waitsInside: seen.waitsInside },
-      ...{ lanes: seen.tracks, groups, steps },
+      waits: seen.waits,
+      waitsInside: seen.waitsInside,
+      lanes: seen.tracks,
+      groups,
+      steps,
     },
     expected: {
       sensing: read.sensing,

@@ -899,8 +899,14 @@ export type LeaveLamps = { type: 'lamps.leave' };
 export type Request = Send | Write | Reset | Wake | AskHour | Show | Ask | AskRead | LeaveLamps;
 
 const requests: Record<Request['type'], true> = {
-  ...{ 'wire.send': true, 'storage.write': true, 'storage.reset': true, 'clock.wake': true },
-  ...{ 'clock.ask': true, 'lamps.show': true, 'lamps.leave': true, 'replica.request': true },
+  'wire.send': true,
+  'storage.write': true,
+  'storage.reset': true,
+  'clock.wake': true,
+  'clock.ask': true,
+  'lamps.show': true,
+  'lamps.leave': true,
+  'replica.request': true,
   'lease.ask': true,
 };
 /** Whether an event of the bus asks for something. All others are messages or facts. */

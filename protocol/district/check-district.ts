@@ -185,8 +185,17 @@ const reportEnds = (link: Link, known: KnownGroups, report: Report) => {
 
 /** Errors after which a value still has its type, so that it can be checked further. */
 const MILD = new Set([
-  ...['boolean', 'additionalProperties', 'minimum', 'exclusiveMinimum', 'maximum', 'pattern'],
-  ...['enum', 'minLength', 'maxLength', 'minItems', 'maxItems'],
+  'boolean',
+  'additionalProperties',
+  'minimum',
+  'exclusiveMinimum',
+  'maximum',
+  'pattern',
+  'enum',
+  'minLength',
+  'maxLength',
+  'minItems',
+  'maxItems',
 ]);
 
 /** A file has no more errors of form than this that are worth to be told. */

@@ -97,7 +97,9 @@ export const timetableProblems = (
     if (!first || !second) continue;
     for (const [one, other] of [[first, second] as const, [second, first] as const]) {
       const meeting: Meeting = {
-        ...{ one, other, cycleS: timetable.cycleS },
+        one,
+        other,
+        cycleS: timetable.cycleS,
         gives: [says.has(`${one.id} ${other.id}`), says.has(`${other.id} ${one.id}`)],
       };
       const clash = clashOf(meeting, runs.get(one.id) ?? [], runs.get(other.id) ?? []);

@@ -60,7 +60,10 @@ const positionSource: Read = ({ position }) =>
   sourceOf(position === 'flash' || position === 'dark');
 
 const MODES = {
-  ...{ control: 'control', startup: 'startup', flash: 'standby', dark: 'standby' },
+  control: 'control',
+  startup: 'startup',
+  flash: 'standby',
+  dark: 'standby',
   failure: 'failure',
 } as const;
 
@@ -416,7 +419,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     values: {
       status: ({ priorities }) =>
         priorities.map(({ id, changedMs, state }) => ({
-          ...{ r: id, t: timestampOf(changedMs), s: state },
+          r: id,
+          t: timestampOf(changedMs),
+          s: state,
         })),
     },
   },
@@ -457,8 +462,12 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     title: 'Date and time',
     how: 'By the clock with which the site stamps its messages.',
     values: {
-      ...{ year: clockPart(0, 4), month: clockPart(5, 7), day: clockPart(8, 10) },
-      ...{ hour: clockPart(11, 13), minute: clockPart(14, 16), second: clockPart(17, 19) },
+      year: clockPart(0, 4),
+      month: clockPart(5, 7),
+      day: clockPart(8, 10),
+      hour: clockPart(11, 13),
+      minute: clockPart(14, 16),
+      second: clockPart(17, 19),
     },
   },
   S0097: {

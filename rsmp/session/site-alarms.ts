@@ -104,7 +104,11 @@ export class SiteAlarms {
   /** All of them, to be recalled after a restart. */
   kept(): KeptAlarm[] {
     return [...this.#known.values()].map(({ component, code, actor, details, changedMs }) => ({
-      ...{ component, code, details, changedMs, isActive: isActive(actor) },
+      component,
+      code,
+      details,
+      changedMs,
+      isActive: isActive(actor),
       isAcknowledged: isAcknowledged(actor),
       isSuspended: actor.getSnapshot().matches({ suspension: 'suspended' }),
     }));
@@ -123,7 +127,11 @@ export class SiteAlarms {
     const nowMs = this.#nowMs();
     const { details = {}, changedMs = nowMs } = kept ?? {};
     const made: Known = {
-      ...{ component, code, actor: start(kept), details, changedMs },
+      component,
+      code,
+      actor: start(kept),
+      details,
+      changedMs,
       isSureUntilMs: kept ? nowMs + RECALLED_MS : 0,
     };
     made.actor.subscribe(() => {
@@ -153,13 +161,17 @@ const reportOf = (
   return {
     component,
     fields: {
-      ...{ aCId: code, xACId: '', xNACId: '', aSp: by },
+      aCId: code,
+      xACId: '',
+      xNACId: '',
+      aSp: by,
       ack: isAcknowledged(actor) ? 'Acknowledged' : 'notAcknowledged',
       aS: isActive(actor) ? 'Active' : 'inActive',
       // The schemas write it in two ways.
       sS: isSuspended ? (by === 'Suspend' ? 'Suspended' : 'suspended') : 'notSuspended',
       aTs: timestampOf(changedMs),
-      ...{ cat: 'D', pri: `${alarms[code]?.priority ?? 3}` },
+      cat: 'D',
+      pri: `${alarms[code]?.priority ?? 3}`,
       rvs: Object.entries(details).map(([n, v]) => ({ n, v })),
     },
   };

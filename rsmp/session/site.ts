@@ -343,7 +343,11 @@ export class Site {
     const main = this.#options.names.idOf({ kind: 'controller', number: 0 });
     return {
       type: 'AggregatedStatus',
-      ...{ ...this.#of(main), aSTS, fP: null, fS: null, se: this.#state() },
+      ...this.#of(main),
+      aSTS,
+      fP: null,
+      fS: null,
+      se: this.#state(),
     };
   }
 

@@ -117,7 +117,8 @@ export class StatusDesk {
     const read = component && readerOf(list, { kind: component.kind, code, name });
     if (!read) return null;
     const asked: Asked = {
-      ...{ list, number: component.number },
+      list,
+      number: component.number,
       ...(intervalMs > 0 && { intervalMs }),
     };
     return toValue(read(equipment.controller(), asked));
@@ -125,5 +126,7 @@ export class StatusDesk {
 }
 
 const nameOf = (component: string, { sCI: code, n: name }: Item): StatusName => ({
-  ...{ component, code, name },
+  component,
+  code,
+  name,
 });

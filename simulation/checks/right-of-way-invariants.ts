@@ -205,8 +205,12 @@ export class RightOfWayWatch {
       const { fromMs, untilMs } = grant;
       const known = street.rights.get(key);
       const right = known ?? {
-        ...{ scale, group: grant.group, fromMs, untilMs },
-        ...{ knownUntilMs: Number.NEGATIVE_INFINITY, knownMs: 0 },
+        scale,
+        group: grant.group,
+        fromMs,
+        untilMs,
+        knownUntilMs: Number.NEGATIVE_INFINITY,
+        knownMs: 0,
       };
       right.untilMs = Math.max(right.untilMs, untilMs);
       if (nodes[grant.group] === node.id && right.knownUntilMs < untilMs) {

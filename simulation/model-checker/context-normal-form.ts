@@ -47,7 +47,9 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
     const isOver = state === 'joining' || state === 'formed';
     return {
       ...genesis,
-      ...{ groupless, round: 0, ticket: genesis.ticket - answered },
+      groupless,
+      round: 0,
+      ticket: genesis.ticket - answered,
       ...(state !== 'groupless.preparing' && { promises: [], best: null }),
       ...(isLate && { tally: null }),
       ...(isOver && { groupless: [], tally: null, promised: null, accepted: null }),

@@ -65,8 +65,13 @@ const rowsOf = (space: StateSpace, moves: readonly number[]): Row[] => {
 };
 
 const plainRow = (note: string, isUp: readonly boolean[]): Row => ({
-  ...{ from: 0, to: 0, label: '', mark: '│', shaft: '' },
-  ...{ note, isUp },
+  from: 0,
+  to: 0,
+  label: '',
+  mark: '│',
+  shaft: '',
+  note,
+  isUp,
 });
 
 const timeRow = (advances: readonly number[], isUp: readonly boolean[]): Row => {

@@ -56,7 +56,8 @@ export const simulateDistrictInCity = async (
   const clocks = clockErrorsAt(level);
   const hear: ((line: JournalLine) => void)[] = options.journal ? [options.journal] : [];
   const city = createCity({
-    ...{ seed, district: town(nodes) },
+    seed,
+    district: town(nodes),
     ...(clocks && { clocks }),
     journal: (line) => {
       for (const listen of hear) listen(line);

@@ -68,7 +68,9 @@ export class GatewayRuns {
     }
     this.starts += 1;
     const gateway = new Gateway({
-      ...{ district: city.district, engine, gateway: `${this.#name} ${this.starts}` },
+      district: city.district,
+      engine,
+      gateway: `${this.#name} ${this.starts}`,
       clock: { ...timersOf(city), wall: city.now },
     });
     this.#node = node;

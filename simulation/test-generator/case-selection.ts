@@ -110,7 +110,9 @@ export const suiteOf = (exploration: Exploration, starts: Words['starts']): Suit
     ...chosen.map(({ after }) => after),
   ];
   return {
-    ...{ words: { starts, events: names.events() }, situations },
-    ...{ steps: shown.length, counts: countsOf(exploration, shown) },
+    words: { starts, events: names.events() },
+    situations,
+    steps: shown.length,
+    counts: countsOf(exploration, shown),
   };
 };

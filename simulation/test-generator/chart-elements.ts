@@ -67,7 +67,11 @@ export const transitionsOf = ({ root }: AnyStateMachine): TransitionElement[] =>
       const from = pathOf(node);
       return {
         name: transitionName({ from, kind, trigger }, branch),
-        ...{ from, kind, trigger, branch, definition },
+        from,
+        kind,
+        trigger,
+        branch,
+        definition,
         ...(target && { to: pathOf(target) }),
       };
     };

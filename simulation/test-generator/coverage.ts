@@ -94,8 +94,12 @@ export const coverageOf = (
   const { moments, tried, depth, isExhausted } = exploration;
   return {
     machine: name,
-    ...{ covered, uncovered },
+    covered,
+    uncovered,
     needless: Object.keys(unreachable).filter((start) => !used.has(start)),
-    ...{ moments, steps: tried.length, depth, isExhausted },
+    moments,
+    steps: tried.length,
+    depth,
+    isExhausted,
   };
 };

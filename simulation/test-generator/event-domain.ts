@@ -142,7 +142,8 @@ export const movesOf = (
         ...types.flatMap((type) =>
           examplesOf(SCHEMAS[type] ?? NO_FIELDS, valuesFor(context, type)).map(
             ({ object, varies }): HearMove => ({
-              ...{ type: 'hear', event: { type, ...object } },
+              type: 'hear',
+              event: { type, ...object },
               ...(varies.length > 0 && { varies }),
             }),
           ),

@@ -137,8 +137,14 @@ export class InstrumentedMachine {
   #createScope(): AnyActorScope {
     const self = createEmptyActor();
     return {
-      ...{ self, system: self.system, id: '', sessionId: '' },
-      ...{ logger: () => {}, defer: () => {}, emit: () => {}, stopChild: () => {} },
+      self,
+      system: self.system,
+      id: '',
+      sessionId: '',
+      logger: () => {},
+      defer: () => {},
+      emit: () => {},
+      stopChild: () => {},
       actionExecutor: (action) => this.#recordAction(action),
     };
   }

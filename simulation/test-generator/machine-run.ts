@@ -127,12 +127,21 @@ const momentOf = (
   { nowMs, timers }: Pick<Moment, 'nowMs' | 'timers'>,
   { snapshot, effects, visited }: StepResult,
 ): Moment => ({
-  ...{ snapshot, nowMs, timers: timersAfter(timers, effects, nowMs) },
-  ...{ startedTimers: timersStartedBy(effects), emitted: eventsEmittedBy(effects), visited },
+  snapshot,
+  nowMs,
+  timers: timersAfter(timers, effects, nowMs),
+  startedTimers: timersStartedBy(effects),
+  emitted: eventsEmittedBy(effects),
+  visited,
 });
 
 const withoutEffects = ({ snapshot, nowMs, timers }: Moment): Moment => ({
-  ...{ snapshot, nowMs, timers, startedTimers: [], emitted: [], visited: [] },
+  snapshot,
+  nowMs,
+  timers,
+  startedTimers: [],
+  emitted: [],
+  visited: [],
 });
 
 /** The timer that is due first. Of two at the same time, the one that was started first. */

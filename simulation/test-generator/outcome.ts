@@ -74,7 +74,8 @@ export const outcomeOf = (before: Moment, after: Moment): Outcome => {
 
 /** The result of starting a machine. Of its context it lists what differs from the input. */
 export const startOutcome = (input: unknown, first: Moment): Outcome => ({
-  ...{ entered: statesOf(first), emitted: first.emitted },
+  entered: statesOf(first),
+  emitted: first.emitted,
   contextChanges: changesIn(input, first.snapshot.context),
   delayChanges: delayChangesAfter({ timers: [] }, first),
 });

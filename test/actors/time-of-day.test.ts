@@ -64,10 +64,12 @@ describe('the time of day', () => {
 });
 
 const planOf = (id: string, splitS: number): Plan => ({
-  ...{ id, cycleS: 2 * splitS },
+  id,
+  cycleS: 2 * splitS,
   intersections: [
     {
-      ...{ id: 'x1', offsetS: 0 },
+      id: 'x1',
+      offsetS: 0,
       splits: ['A', 'B'].map((stage) => ({ stage, splitS })),
     },
   ],
@@ -83,7 +85,9 @@ const adoptedFrom = async (
   const network = new MemoryNetwork({ random: seeded(1), later: clock.setTimeout });
   const plans = [planOf('day', 20), { ...planOf('night', 30), hours }];
   const node = createNode({
-    ...{ id: 'n1', clock, transport: network.transport('n1') },
+    id: 'n1',
+    clock,
+    transport: network.transport('n1'),
     district: { ...townOf(1), plans, timeZone: 'Europe/Berlin' },
     store: volatileStore({ id: 's', incarnation: 1 }),
     lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),

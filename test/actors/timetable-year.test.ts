@@ -23,17 +23,26 @@ const state: State = {
   voters: [],
   members: [
     {
-      ...{ node: 'n1', store: 's1', links: [] },
+      node: 'n1',
+      store: 's1',
+      links: [],
       intersection: { ...crossroads, id: 'x1', node: 'n1' },
     },
   ],
 };
 const computed = nextPlan({
-  ...{ filed: [], state, term: 1, count: 1, minute: null, reports: [], absences: [] },
+  filed: [],
+  state,
+  term: 1,
+  count: 1,
+  minute: null,
+  reports: [],
+  absences: [],
 });
 const names = ['rest', 'morning', 'friday', 'party', 'quiet', 'market'];
 const plan = (id: string, hours?: NonNullable<FiledPlan['hours']>): FiledPlan => ({
-  ...{ id, cycleS: computed.cycleS + names.indexOf(id) },
+  id,
+  cycleS: computed.cycleS + names.indexOf(id),
   intersections: computed.intersections.map(({ splits: [first, ...rest], ...one }) => ({
     ...one,
     splits: first ? [{ ...first, splitS: first.splitS + names.indexOf(id) }, ...rest] : rest,
@@ -53,7 +62,9 @@ const filed = [
 const wantedAt = (() => {
   const zone = 'Europe/Berlin';
   const wall = new Intl.DateTimeFormat('sv-SE', {
-    ...{ timeZone: zone, dateStyle: 'short', timeStyle: 'medium' },
+    timeZone: zone,
+    dateStyle: 'short',
+    timeStyle: 'medium',
   });
   const weekday = new Intl.DateTimeFormat('de-DE', { timeZone: 'UTC', weekday: 'long' });
   const kinds = new Map<string, string>();

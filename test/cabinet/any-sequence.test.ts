@@ -135,7 +135,10 @@ describe.each([
 ])('random sequences %s', (_, intersection) => {
   test('never show a conflict, a short amber, a cut-off green or a short clearance', () => {
     const tally: Tally = {
-      ...{ accepted: 0, refused: 0, lines: 0, sleeps: 0 },
+      accepted: 0,
+      refused: 0,
+      lines: 0,
+      sleeps: 0,
       lamps: new Set(),
       slept: [],
     };

@@ -126,7 +126,11 @@ test('a lamp counts as lit in plans exactly when the driver lets it claim the ro
     LAMPS.filter((lamp) => claimOf(lamp) !== 'none'),
   );
   expect(LAMPS.filter((lamp) => isLit(lamp))).toEqual([
-    ...['redAmber', 'green', 'greenPermissive', 'amber', 'flashingAmber'],
+    'redAmber',
+    'green',
+    'greenPermissive',
+    'amber',
+    'flashingAmber',
   ]);
 });
 

@@ -134,8 +134,10 @@ export const bench = ({
     /** Orders flashing or dark lamps, until this second. */
     order: (lamps: 'amber' | 'dark', untilS: number, node = 'n1') =>
       driver.flash(node, {
-        ...{ incarnation: 1, counter: ++counter },
-        ...{ lamps, untilMs: untilS * 1000 },
+        incarnation: 1,
+        counter: ++counter,
+        lamps,
+        untilMs: untilS * 1000,
       }).refused,
     /** What a group showed: `red 0, green 5, …`, with the second of each change. */
     story: (id: string): string =>

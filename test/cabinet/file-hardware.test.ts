@@ -20,7 +20,9 @@ describe('files', () => {
     hardware.light({ ...red, north: ['green'] });
     const text = (bulb: string) => readFileSync(fileOf(folder, bulb), 'utf8');
     expect([text('north/red'), text('north/amber'), text('north/green')]).toEqual([
-      ...['0\n', '0\n', '1\n'],
+      '0\n',
+      '0\n',
+      '1\n',
     ]);
     expect(text('east/red')).toBe('1\n');
     expect(hardware.sense()).toEqual({ ...red, north: ['green'] });
@@ -86,7 +88,9 @@ describe('files', () => {
     );
     const text = (bulb: string) => readFileSync(fileOf(folder, bulb), 'utf8');
     expect([text('north/green'), text('east/green'), text('east/red')]).toEqual([
-      ...['0\n', '0\n', '1\n'],
+      '0\n',
+      '0\n',
+      '1\n',
     ]);
     // A failed switch is tried again.
     rmSync(full);
@@ -178,7 +182,10 @@ describe('a cabinet whose lamps are files', () => {
     expect(latch.read()).toMatch(/^north red cannot be switched on: ENOSPC/);
     const timelines = {};
     const { refused } = cabinet.drivers.get('crossing')!.accept({
-      ...{ incarnation: 1, counter: 1, notAfterMs: 1e15, timelines },
+      incarnation: 1,
+      counter: 1,
+      notAfterMs: 1e15,
+      timelines,
     });
     expect(refused).toMatch(/^latched to flashing: north red cannot be switched on/);
   });

@@ -77,7 +77,13 @@ const bench = (intersection = crossing(), startMs = 0) => {
   const made = driver;
   let counter = 0;
   return {
-    ...{ clock, bulbs, latch, reports, said, output, driver: made },
+    clock,
+    bulbs,
+    latch,
+    reports,
+    said,
+    output,
+    driver: made,
     clear: clear.bind(made),
     lamps: lamps.bind(made),
     shining: (group: string) => bulbs.hardware.sense()[group]?.join(' '),

@@ -131,7 +131,11 @@ test('a second signal ends it at once', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, lines, shows, exit } = start([
-    ...[quickDistrictFile(home), 'crossing', '--socket', socket, '--json'],
+    quickDistrictFile(home),
+    'crossing',
+    '--socket',
+    socket,
+    '--json',
   ]);
   askForGreen(socket);
   await shows('green');
@@ -146,7 +150,11 @@ test('the lamps go on when the reader of the output ends', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, shows, exit } = start([
-    ...[quickDistrictFile(home), 'crossing', '--socket', socket, '--json'],
+    quickDistrictFile(home),
+    'crossing',
+    '--socket',
+    socket,
+    '--json',
   ]);
   await shows('red');
   child.stdout?.destroy();
@@ -226,8 +234,13 @@ test('a stored latch is still a latch', async () => {
   mkdirSync(join(home, 'latches'));
   writeFileSync(join(home, 'latches', 'crossing.latch'), 'north with east\n');
   const { lines, shows } = start([
-    ...[quickDistrictFile(home), 'crossing', '--socket', join(home, 's'), '--json'],
-    ...['--latch', join(home, 'latches')],
+    quickDistrictFile(home),
+    'crossing',
+    '--socket',
+    join(home, 's'),
+    '--json',
+    '--latch',
+    join(home, 'latches'),
   ]);
   await shows('flashingRed');
   expect(lines()[0]).toMatchObject({

@@ -131,7 +131,7 @@ const latchedDoor = async (operators?: Operators) => {
   const reports: Report[] = [];
   const cabinet = await openAt(door, reports, { operators });
   const driver = cabinet.drivers.get('crossing');
-  return { ...{ door, cabinet, driver, reports }, lamps: () => driver?.lamps() };
+  return { door, cabinet, driver, reports, lamps: () => driver?.lamps() };
 };
 
 test('an operator clears a latch and receives its reason; clearing twice does no harm', async () => {

@@ -41,9 +41,19 @@ export const startLamps = ({
   const driver = spawn(
     process.execPath,
     [
-      ...[...flags, program, 'lamps', quickDistrictFile(home), 'crossing'],
+      ...flags,
+      program,
+      'lamps',
+      quickDistrictFile(home),
+      'crossing',
       ...(json ? ['--json'] : []),
-      ...['--socket', socket, '--latch', latch, '--crashes', crashes, ...args],
+      '--socket',
+      socket,
+      '--latch',
+      latch,
+      '--crashes',
+      crashes,
+      ...args,
     ],
     { stdio },
   );

@@ -20,7 +20,9 @@ const leaves = (to: string, ...departS: number[]) => ({ to, departS });
 
 /** A message of another district, or to one. */
 const told = (intersection: string, ...streets: ReturnType<typeof leaves>[]) => ({
-  ...{ atMs: NOW_MS, intersection, streets },
+  atMs: NOW_MS,
+  intersection,
+  streets,
 });
 
 describe('the gateway of a district', () => {
@@ -55,7 +57,9 @@ describe('a forecast from another district', () => {
 
   test('becomes that of a neighbour, and says of no street that it is full', () => {
     expect(heardBy(plain)).toEqual({
-      ...{ type: 'arrivals.forecast', intersection: 'y1', full: [] },
+      type: 'arrivals.forecast',
+      intersection: 'y1',
+      full: [],
       streets: [leaves('x1', 2, 4)],
     });
     expect(heardBy({ ...plain, full: ['x1'] })).toMatchObject({ full: [] });

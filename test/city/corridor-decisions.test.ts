@@ -21,7 +21,10 @@ const clock = { minute: 480, days: { today: ['mon'], yesterday: ['sun'] } };
 /** A district without nodes: its log takes every plan. */
 const districtOf = (filed: DistrictOnStreet) => {
   const members = filed.intersections.map((intersection) => ({
-    ...{ node: intersection.node ?? '', store: 's', links: [], intersection },
+    node: intersection.node ?? '',
+    store: 's',
+    links: [],
+    intersection,
   }));
   let state: State = { voters: [], members };
   state = { ...state, plan: { ...ownPlan(filed, { state, ...clock }), id: 'own.t1.1' } };

@@ -18,13 +18,19 @@ import { crossroads } from '../e2e/crossroads.ts';
 const district = withDefaults(crossroads(3, 5007));
 const teller = { district: district.name, gateway: 'g1', atMs: 1_000 };
 const members = district.intersections.map((intersection) => ({
-  ...{ node: intersection.node ?? '', store: 's', intersection },
+  node: intersection.node ?? '',
+  store: 's',
+  intersection,
   links: [],
 }));
 const known = (state: Partial<State> = {}, more: Partial<Known> = {}): Known => ({
   state: { voters: [], members, ...state },
   view: ['n1', 'n2', 'n3'],
-  ...{ leader: 'n1', term: 2, commit: 17, alarms: [], toldMs: 1_000 },
+  leader: 'n1',
+  term: 2,
+  commit: 17,
+  alarms: [],
+  toldMs: 1_000,
   ...more,
 });
 const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs: 500 };
@@ -44,8 +50,15 @@ test('a summary names the intersections that do not work as planned, and no othe
   const view = ['n1', 'n2'];
   const some = summaryOf(teller, known(state, { view, leader: null, alarms: [latched] }));
   expect(some).toMatchObject({
-    ...{ present: 2, orders: 2, alarmCount: 1, alarms: [latched] },
-    ...{ unserved: ['x3'], latched: ['x2'], flashing: ['x1'], dark: ['x3'], preempted: ['x2'] },
+    present: 2,
+    orders: 2,
+    alarmCount: 1,
+    alarms: [latched],
+    unserved: ['x3'],
+    latched: ['x2'],
+    flashing: ['x1'],
+    dark: ['x3'],
+    preempted: ['x2'],
   });
   expect(some).not.toHaveProperty('leader');
   for (const one of [all, some]) expect(read(bytesOf(one), checks.summary)).toEqual(one);

@@ -5,13 +5,22 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 
 const header = { group: 'g', incarnation: 1, bytes: 100 };
 const tell = (from: string, stage: string, at: number): BusEvent => ({
-  ...{ type: 'phases.tell', intersection: 'a1', moment: 'lit', mode: 'coordinated', stage },
-  ...{ ...header, from, at },
+  type: 'phases.tell',
+  intersection: 'a1',
+  moment: 'lit',
+  mode: 'coordinated',
+  stage,
+  ...header,
+  from,
+  at,
 });
 const joined = (peer: string): BusEvent =>
   ({ type: 'membership.joined', peer, peerIncarnation: 1, at: 0 }) as BusEvent;
 const entry = (index: number, at = 0): BusEvent => ({
-  ...{ type: 'replica.committed', index, term: 1, at },
+  type: 'replica.committed',
+  index,
+  term: 1,
+  at,
   command: { kind: 'preempt.clear', id: `c${index}` },
 });
 

@@ -41,7 +41,9 @@ class PlayedEngine implements Engine {
 const open = (engine: Engine, clock: VirtualClock, gateway: string) => {
   const timers = { setTimeout: clock.setTimeout, clearTimeout: clock.clearTimeout };
   const one = new Gateway({
-    ...{ district, engine, gateway },
+    district,
+    engine,
+    gateway,
     clock: { ...timers, wall: clock.now },
   });
   one.record({ type: 'genesis.formed', group: 'g', at: 0 } as never);
@@ -50,7 +52,10 @@ const open = (engine: Engine, clock: VirtualClock, gateway: string) => {
 };
 const commit = (gateway: Gateway, index: number) =>
   gateway.record({
-    ...{ type: 'replica.committed', index, term: 1, at: 0 },
+    type: 'replica.committed',
+    index,
+    term: 1,
+    at: 0,
     command: { kind: 'preempt.clear', id: `p${index}` },
   } as never);
 

@@ -29,9 +29,15 @@ export const PLACES = [
 /** The nodes talk less often than usual, which takes less time: nothing here depends on it. */
 const calm = (): Timing => ({
   ...lan(),
-  ...{ beatMs: 1_600, heartbeatTimeoutMs: 15_000, electionTimeoutMs: 25_000 },
-  ...{ leaderSilenceMs: 6_000, leaseMs: 5_000, announceMs: 25_000, timeSyncMs: 10_000 },
-  ...{ rightHorizonMs: 130_000, clockDriftPpmMax: 200 },
+  beatMs: 1_600,
+  heartbeatTimeoutMs: 15_000,
+  electionTimeoutMs: 25_000,
+  leaderSilenceMs: 6_000,
+  leaseMs: 5_000,
+  announceMs: 25_000,
+  timeSyncMs: 10_000,
+  rightHorizonMs: 130_000,
+  clockDriftPpmMax: 200,
 });
 
 const nameOf = (place: number) => `x${String(place + 1).padStart(2, '0')}`;
@@ -46,7 +52,8 @@ const intersectionAt = (place: number): Intersection => {
     groups: plain.groups.map((group) => ({ ...group, maxGreenS: 60 })),
     programs: [
       {
-        ...{ id: '0', offsetS: 0 },
+        id: '0',
+        offsetS: 0,
         steps: [
           { stage: 'ns', greenS: 22 + (place % 4) },
           { stage: 'ew', greenS },
@@ -79,7 +86,11 @@ export const streetOf = (names: readonly string[]): DistrictOnStreet[] => {
     const borderTo = (district: string | undefined, place: number): Border[] =>
       district === undefined ? [] : linksAfter(place).map((link) => ({ ...link, district }));
     return {
-      ...{ name, expect: size, plans: [], timing: calm(), discovery: discoveryDefault },
+      name,
+      expect: size,
+      plans: [],
+      timing: calm(),
+      discovery: discoveryDefault,
       intersections: places.map(intersectionAt),
       links: places.slice(1).flatMap((place) => linksAfter(place - 1)),
       borders: [...borderTo(names[k - 1], from - 1), ...borderTo(names[k + 1], until - 1)],
@@ -115,12 +126,18 @@ export class SimulatedStreet {
   constructor(names: readonly string[], { seed = 1, boundMs = 50 } = {}) {
     this.members = streetOf(names).map((filed, k) => {
       const city = createCity({
-        ...{ seed: seed + k, district: filed, shown: (seen) => this.#see(seen) },
+        seed: seed + k,
+        district: filed,
+        shown: (seen) => this.#see(seen),
         clocks: { offsetMsMax: 1e6, driftPpmMax: 50 },
       });
       const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
       const member: Member = {
-        ...{ filed, city, gateway, boundMs, isGone: false },
+        filed,
+        city,
+        gateway,
+        boundMs,
+        isGone: false,
         wrongMs: k % 2 === 0 ? boundMs : -boundMs,
       };
       gateway.on('corridor.tell', ({ message }) => this.#messages.push(bytesOf(message)));
@@ -210,7 +227,10 @@ export class SimulatedStreet {
     const clusterMs = offsetMs === undefined ? null : city.place(node).clock.now() + offsetMs;
     if (!state) return;
     gateway.send({
-      ...{ type: 'corridor.look', atMs, boundMs, state },
+      type: 'corridor.look',
+      atMs,
+      boundMs,
+      state,
       aheadMs: clusterMs === null ? null : clusterMs - atMs,
       minute: Math.floor(atMs / 60_000) % 1440,
       days: { today: ['mon'], yesterday: ['sun'] },

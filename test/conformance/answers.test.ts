@@ -24,17 +24,27 @@ const send = (message: Message, to = 'a'): Send => ({ type: 'wire.send', to, mes
 const entry = { term: 1, command: { kind: 'preempt.clear' as const, id: 'p' } };
 const prepare: Message = {
   type: 'replica.prepare',
-  ...{ term: 1, prevIndex: 4, prevTerm: 1, entries: [entry, entry], commit: 3 },
+  term: 1,
+  prevIndex: 4,
+  prevTerm: 1,
+  entries: [entry, entry],
+  commit: 3,
 };
 const beat: Message = { type: 'detector.beat', term: 1, store: 's', index: 9, commit: 5 };
 const ack = (index: number, term = 1): Message => ({
   type: 'replica.ack',
-  ...{ term, store: 's1', index },
+  term,
+  store: 's1',
+  index,
 });
 const nack = (index: number): Message => ({ type: 'replica.nack', term: 1, index });
 const vote = (granted: boolean): Message => ({
   type: 'election.vote',
-  ...{ term: 2, store: 's1', granted, lastTerm: 1, lastIndex: 6 },
+  term: 2,
+  store: 's1',
+  granted,
+  lastTerm: 1,
+  lastIndex: 6,
 });
 
 interface Row {

@@ -30,7 +30,13 @@ test('the seventh intersection joins the six, and all seven agree and keep the r
   execFileSync('sh', ['-c', merge ?? ''], { cwd: folder });
   const district = districtIn(JSON.parse(readFileSync(join(folder, 'seven.json'), 'utf8')));
   expect(district.intersections.map(({ node }) => node)).toEqual([
-    ...['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'],
+    'n1',
+    'n2',
+    'n3',
+    'n4',
+    'n5',
+    'n6',
+    'n7',
   ]);
   const lit = new Set<string>();
   const city = createCity({

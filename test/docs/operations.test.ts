@@ -25,8 +25,10 @@ const said = alarms.replace(/\s+/g, ' ');
 
 /** Files of commands whose messages also reach those who run nodes and lamp drivers. */
 const OF_COMMANDS = [
-  ...['command-line/process-io', 'command-line/journal-text'],
-  ...['operator/status', 'operator/status-listener'],
+  'command-line/process-io',
+  'command-line/journal-text',
+  'operator/status',
+  'operator/status-listener',
 ].map((name) => `bin/${name}.ts`);
 const sources = [
   ...['actors', 'machines', 'transport', 'cabinet', 'runtime'].flatMap(readFolder),
@@ -136,20 +138,16 @@ describe('the manual', () => {
 
   test('explains what its units set for a reason that they cannot show', () => {
     for (const setting of [
-      ...[
-        'TMPDIR',
-        '--data',
-        '--latch',
-        '--crashes',
-        '--lamps own',
-        'RestartPreventExitStatus=2 3',
-      ],
-      ...[
-        'KillMode=mixed',
-        'OOMPolicy=continue',
-        'SystemCallFilter',
-        'SystemCallErrorNumber=EPERM',
-      ],
+      'TMPDIR',
+      '--data',
+      '--latch',
+      '--crashes',
+      '--lamps own',
+      'RestartPreventExitStatus=2 3',
+      'KillMode=mixed',
+      'OOMPolicy=continue',
+      'SystemCallFilter',
+      'SystemCallErrorNumber=EPERM',
     ]) {
       expect(manual).toContain(setting);
       expect(units.join()).toContain(setting);

@@ -103,7 +103,8 @@ beforeAll(() => {
   const networks = ['two-lights.net.xml', 'export/main-street.net.xml'];
   const samples = [
     ...networks.map((file) => `test/traffic/sumo/${file}`),
-    ...['test/traffic/synchro/main-street.csv', 'docs/event-log'],
+    'test/traffic/synchro/main-street.csv',
+    'docs/event-log',
   ];
   for (const part of ['dist', 'package.json', ...samples]) {
     cpSync(join(ROOT, part), bench.path(part), { recursive: true, filter: isNeeded });

@@ -58,11 +58,21 @@ test('the package contains what runs: no tests, no benchmarks, and no source map
   const examples = /^docs\/example\//;
   expect(paths.filter((path) => strange.test(path) && !examples.test(path))).toEqual([]);
   for (const path of [
-    ...['README.md', 'LICENSE', 'CHANGELOG.md', 'CONTRIBUTING.md', 'districts/arterial.json'],
-    ...['dist/library/greenwave.js', 'dist/library/greenwave.d.ts', 'dist/bin/greenwave.js'],
-    ...['protocol/schema/district.json', 'docs/operations.md', 'docs/example/node.ts'],
-    ...['systemd/greenwave-lamps@.service', 'systemd/greenwave-node@.service'],
-    ...['container/Dockerfile', 'container/compose.yaml'],
+    'README.md',
+    'LICENSE',
+    'CHANGELOG.md',
+    'CONTRIBUTING.md',
+    'districts/arterial.json',
+    'dist/library/greenwave.js',
+    'dist/library/greenwave.d.ts',
+    'dist/bin/greenwave.js',
+    'protocol/schema/district.json',
+    'docs/operations.md',
+    'docs/example/node.ts',
+    'systemd/greenwave-lamps@.service',
+    'systemd/greenwave-node@.service',
+    'container/Dockerfile',
+    'container/compose.yaml',
   ]) {
     expect(paths).toContain(path);
   }

@@ -24,7 +24,11 @@ const JOURNAL = [
     opening: { streets: { intersections: [{ id: 'x', node: 'n', groups: [group], stages: [] }] } },
   },
   ...['red', 'green', 'amber', 'red'].map((lamp, k) => ({
-    ...{ t: BEGIN + k * 3000, node: 'n', kind: 'lamps', intersection: 'x', lamps: { a: lamp } },
+    t: BEGIN + k * 3000,
+    node: 'n',
+    kind: 'lamps',
+    intersection: 'x',
+    lamps: { a: lamp },
   })),
 ];
 const CORPUS = [

@@ -45,7 +45,10 @@ describe.skipIf(!isThere)('of real events', () => {
       channel: Number(Parameter),
     }));
     const count = countEvents({
-      ...{ measures: MEASURES, detectors, to: log.to, binMs: 15 * 60_000 },
+      measures: MEASURES,
+      detectors,
+      to: log.to,
+      binMs: 15 * 60_000,
       give: ({ name }, row) => void rows.get(name)?.push(row),
     });
     for await (const events of eventsInOrder([log])) events.forEach(count.add);

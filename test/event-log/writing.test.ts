@@ -14,8 +14,10 @@ import { readWritten } from './written-log.ts';
 const BEGIN = Date.UTC(2026, 4, 12, 8, 59, 50);
 
 const events: LogEvent[] = Array.from({ length: 400 }, (_, k) => ({
-  ...{ at: BEGIN + k * 100, device: '12' },
-  ...{ code: [1, 8, 82, 200][k % 4] ?? 0, parameter: (k * 7) % 256 },
+  at: BEGIN + k * 100,
+  device: '12',
+  code: [1, 8, 82, 200][k % 4] ?? 0,
+  parameter: (k * 7) % 256,
 })).sort(compareEvents);
 
 test('CSV', async () => {

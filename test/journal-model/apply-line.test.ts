@@ -226,8 +226,13 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
   expect(lampsOf(district, second!)).toEqual({ lamps: undefined, isTold: false });
   // The stage that was green before the lamps began to flash by order is not green any more.
   const flashing = after({
-    ...{ t: 1_000, node: 'n1', kind: 'seen', by: 'watch', standing: 'there' },
-    ...{ stage: 'ns', mode: 'flash' },
+    t: 1_000,
+    node: 'n1',
+    kind: 'seen',
+    by: 'watch',
+    standing: 'there',
+    stage: 'ns',
+    mode: 'flash',
   });
   expect(lampsOf(flashing, first!)).toEqual({
     lamps: { NS: 'flashingAmber', EW: 'flashingAmber', walk: 'dark' },
@@ -286,7 +291,9 @@ test('in a simulated city, the others raise an alarm when a node is killed', asy
 test('orders stand until their end or another order, and an older snapshot changes none', () => {
   const given = (index: number, order: Partial<Order>) =>
     fact('n1', {
-      ...{ type: 'replica.committed', index, term: 1 },
+      type: 'replica.committed',
+      index,
+      term: 1,
       command: { kind: 'order.give', intersection: 'x1', order: 'flash', ...order },
     });
   const sensor = { order: 'sensor', of: 'e1', on: true, untilMs: 5_000 } as const;

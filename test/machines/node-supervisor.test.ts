@@ -41,8 +41,12 @@ const quietOfNode = fromCallback<BusEvent, NodeInput>(({ receive }) => {
   });
 });
 const effects = {
-  ...{ bus: quiet, clock: quiet, storage: quiet },
-  ...{ wire: quietOfNode, lamps: quietOfNode, sensors: quietOfNode },
+  bus: quiet,
+  clock: quiet,
+  storage: quiet,
+  wire: quietOfNode,
+  lamps: quietOfNode,
+  sensors: quietOfNode,
 };
 
 /** An event that has nothing but its type. */

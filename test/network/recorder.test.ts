@@ -32,7 +32,10 @@ const driver = (
   const { clockMs = 0 } = more;
   const all = ['NS', 'EW', 'N', 'S', 'E', 'W', 'F'].map((group) => [group, 'red'] as const);
   const lines = changes.map(([atMs, lamps]) => ({
-    ...{ t: 0, node, kind: 'lamps', intersection },
+    t: 0,
+    node,
+    kind: 'lamps',
+    intersection,
     nowMs: atMs + clockMs,
     lamps: { ...Object.fromEntries(all), ...lamps },
   }));

@@ -26,7 +26,10 @@ export class PlayedSite {
 
   constructor(options: Partial<SiteOptions> = {}) {
     this.site = new Site({
-      ...{ names, list: '1.2.1', clock: this.clock, equipment: this.equipment },
+      names,
+      list: '1.2.1',
+      clock: this.clock,
+      equipment: this.equipment,
       timing: { acknowledgeMs: 30_000, watchdogMs: 60_000 },
       newId: () => this.newId(),
       write: (text) => this.#hear(JSON.parse(text) as Told),
@@ -82,7 +85,9 @@ export class PlayedSite {
   version(): Told {
     return {
       type: 'Version',
-      ...{ RSMP: [{ vers: '3.2.2' }], siteId: [{ sId: names.site }], SXL: '1.2.1' },
+      RSMP: [{ vers: '3.2.2' }],
+      siteId: [{ sId: names.site }],
+      SXL: '1.2.1',
     };
   }
 

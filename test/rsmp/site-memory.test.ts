@@ -8,7 +8,11 @@ const component = { kind: 'detector', number: 1 } as const;
 const alarm = { component, code: 'A0302', details: { type: 'loop' }, isAcknowledged: false };
 const ask = (played: PlayedSite, aSp: string) =>
   played.say({
-    ...{ type: 'Alarm', cId: 'detector 1', aCId: 'A0302', xACId: '', aSp },
+    type: 'Alarm',
+    cId: 'detector 1',
+    aCId: 'A0302',
+    xACId: '',
+    aSp,
     aTs: '2026-12-24T12:00:00.000Z',
   });
 const alarmsTold = (played: PlayedSite) =>

@@ -26,7 +26,10 @@ const flash = (code = 'right'): Told => ({
   type: 'CommandRequest',
   cId: MAIN,
   arg: Object.entries({
-    ...{ status: 'YellowFlash', securityCode: code, timeout: '0', intersection: '0' },
+    status: 'YellowFlash',
+    securityCode: code,
+    timeout: '0',
+    intersection: '0',
   }).map(([n, v]) => ({ cCI: 'M0001', n, cO: 'setValue', v })),
 });
 

@@ -39,7 +39,9 @@ const suites: Readonly<
 test.each(Object.entries(suites))('those of the %s are complete and up to date', (name, suite) => {
   const { suite: made, coverage } = generatePaths(name, suite.machine, suite.domain);
   const source = sourceOf(made, {
-    ...{ machine: name, exported: `${name}Machine`, from: `../../../rsmp/session/${name}.ts` },
+    machine: name,
+    exported: `${name}Machine`,
+    from: `../../../rsmp/session/${name}.ts`,
     library: '../../../simulation/test-generator/table.ts',
     by: 'UPDATE_SUITES=1 npx vitest run test/rsmp/suites.test.ts',
   });

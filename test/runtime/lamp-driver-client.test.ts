@@ -164,7 +164,9 @@ test('a driver that comes later, with another description, is told from one that
   const port = lampsAt({ door: { path } })(
     { node: 'n1', intersection: 'crossing', incarnation: 1, digest: 'another' },
     {
-      ...{ ...silent, refused: () => {}, outlived: () => {} },
+      ...silent,
+      refused: () => {},
+      outlived: () => {},
       lost: (reason) => told.push(reason),
     },
   );

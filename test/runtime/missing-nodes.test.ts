@@ -16,8 +16,13 @@ const watched = (count: number, more: { interface?: string; expect?: number } = 
   const options = { id: 'n1', district: checked.district, interface: address, clock };
   const node = new MissingNodes({ ...options, report: (message) => reports.push(message) });
   const sighted = (peer: string): Emitted => ({
-    ...{ type: 'membership.sighted', peer, store: 's', group: '', phase: 'joining' },
-    ...{ host: '10.77.0.2', port: 6000 },
+    type: 'membership.sighted',
+    peer,
+    store: 's',
+    group: '',
+    phase: 'joining',
+    host: '10.77.0.2',
+    port: 6000,
   });
   return { clock, reports, node, sighted };
 };

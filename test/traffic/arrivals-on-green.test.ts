@@ -3,7 +3,11 @@ import { expect, test } from 'vitest';
 import { Arrivals } from '../../traffic/arrivals-on-green.ts';
 
 const at = (vehicle: string, intersection: string, distanceM: number) => ({
-  ...{ vehicle, intersection, group: 'W-s', distanceM, speedMps: 10 },
+  vehicle,
+  intersection,
+  group: 'W-s',
+  distanceM,
+  speedMps: 10,
 });
 const arrivals = () => new Arrivals((_, group) => (group === 'W-s' ? 10 : 1));
 const seen = (...moments: readonly (readonly ReturnType<typeof at>[])[]) => {

@@ -5,7 +5,10 @@ import { type Approaching, LongestRed } from '../../traffic/longest-red.ts';
 import { PeopleWaits } from '../../traffic/people-waits.ts';
 
 const at = (who: string, stands = true, group = 'a'): Approaching => ({
-  ...{ who, intersection: 'x', group, stands },
+  who,
+  intersection: 'x',
+  group,
+  stands,
 });
 
 /** Takes these road users for so many seconds under this lamp of group `a`. */

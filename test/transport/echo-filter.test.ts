@@ -16,7 +16,8 @@ const twoNodes = async (faults: Partial<Faults> = {}) => {
     const heard: string[] = [];
     const port = await transport.open({
       heard: (bytes) => heard.push(new TextDecoder().decode(bytes)),
-      ...{ lost: () => {}, troubled: () => {} },
+      lost: () => {},
+      troubled: () => {},
     });
     return { port, heard };
   };

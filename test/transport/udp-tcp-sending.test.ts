@@ -21,8 +21,11 @@ afterEach(async () => {
 const standing = async () => {
   const { address: host, port } = ownDiscovery();
   const multicast = await Multicast.open({
-    ...{ group: { host, port }, interface: '127.0.0.1', ttl: 1 },
-    ...{ heard: () => {}, troubled: () => {} },
+    group: { host, port },
+    interface: '127.0.0.1',
+    ttl: 1,
+    heard: () => {},
+    troubled: () => {},
   });
   opened = multicast;
   const waiting: Sent[] = [];

@@ -165,12 +165,20 @@ describe('the last transition', () => {
         { from: 'first', to: 'both', kind: 'event', trigger: 'go', actions: [], isReentry: false },
         { from: 'first', to: 'last', kind: 'event', trigger: 'end', actions: [], isReentry: false },
         {
-          ...{ from: 'both.left.idle', to: 'both.left.done', kind: 'always', trigger: 'always' },
-          ...{ actions: [], isReentry: false },
+          from: 'both.left.idle',
+          to: 'both.left.done',
+          kind: 'always',
+          trigger: 'always',
+          actions: [],
+          isReentry: false,
         } as const,
         {
-          ...{ from: 'both.left.done', to: 'last', kind: 'always', trigger: 'always' },
-          ...{ actions: [], isReentry: false },
+          from: 'both.left.done',
+          to: 'last',
+          kind: 'always',
+          trigger: 'always',
+          actions: [],
+          isReentry: false,
         } as const,
       ],
     };
@@ -183,11 +191,21 @@ describe('the last transition', () => {
   test('was caused by the last event before it that the node received and the machine handles', () => {
     const heard = (node: string, type: string): JournalLine =>
       ({
-        ...{ t: 1, node, kind: 'heard', type, peer: 'n9', id: '1.1', bytes: 1 },
+        t: 1,
+        node,
+        kind: 'heard',
+        type,
+        peer: 'n9',
+        id: '1.1',
+        bytes: 1,
       }) as const;
     const state = (machine: string, value: string): JournalLine =>
       ({
-        ...{ t: 1, node: 'n1', kind: 'state', machine, value },
+        t: 1,
+        node: 'n1',
+        kind: 'state',
+        machine,
+        value,
       }) as const;
     const chart = chartNamed('election');
     const lines = [

@@ -17,7 +17,9 @@ const detectors = () => file('docs/event-log/detectors.csv');
 const openingOf = (source: FileSource): Opening => {
   const found: Opening[] = [];
   source.open({
-    ...{ lines: () => {}, reached: () => {}, link: () => {} },
+    lines: () => {},
+    reached: () => {},
+    link: () => {},
     began: (opening) => found.push(opening),
   });
   return found[0] as Opening;

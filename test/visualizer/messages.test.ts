@@ -73,7 +73,10 @@ test('lost messages are missing at their receivers, and duplicated ones are mark
   expect(stormy.some(({ repeated }) => repeated.length > 0)).toBe(true);
   for (const { from, taken, missed: lost } of stormy) {
     expect([...taken.map(({ node }) => node), ...lost, from].toSorted()).toEqual([
-      ...['n1', 'n2', 'n3', 'n4'],
+      'n1',
+      'n2',
+      'n3',
+      'n4',
     ]);
   }
 });
@@ -82,7 +85,8 @@ test('dead nodes miss no messages, and nothing crosses a partition', () => {
   const parted = toAll(read({ fromMs: 12_000, toMs: 12_800, untilMs: UNTIL_MS }));
   for (const { from, missed, isOver } of parted) {
     expect({ from, missed, isOver }).toEqual({
-      ...{ from, isOver: true },
+      from,
+      isOver: true,
       missed: from === 'n3' ? ['n1', 'n4'] : ['n3'],
     });
   }

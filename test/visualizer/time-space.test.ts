@@ -214,7 +214,8 @@ describe('corridors', () => {
   test('of a one-way street have one direction, and end at a sharp bend', () => {
     const at = (id: string, x: number, y: number): Intersection => ({
       ...(town(1).intersections[0] as Intersection),
-      ...{ id, position: [x, y] },
+      id,
+      position: [x, y],
     });
     const link = (from: string, to: string): Link => ({ from, to, lengthM: 100, speedMps: 10 });
     const intersections = [at('a', 0, 0), at('b', 100, 0), at('c', 190, 40), at('d', 190, 140)];
@@ -235,8 +236,11 @@ test('a lamp is as long in the diagram as it was, though its host’s clock was 
     return { t, nowMs, node: 'n1', kind: 'lamps', intersection: 'j', lamps: { main } };
   };
   const lines = [
-    ...[line(0, 50_000, 'red'), line(5_000, 55_000, 'green'), line(20_000, 70_000, 'amber')],
-    ...[line(22_800, 73_000, 'red'), line(40_000, 90_200, 'green')],
+    line(0, 50_000, 'red'),
+    line(5_000, 55_000, 'green'),
+    line(20_000, 70_000, 'amber'),
+    line(22_800, 73_000, 'red'),
+    line(40_000, 90_200, 'green'),
     // The host was restarted.
     line(90_000, 10_000, 'red'),
   ];

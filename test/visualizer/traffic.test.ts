@@ -20,8 +20,16 @@ const roads: JournalLine = {
   ],
 };
 const told = (t: number, vehicles: number[]): JournalLine => ({
-  ...{ t, node: 'traffic', kind: 'traffic', perHour: 900, came: 9, left: 0 },
-  ...{ inside: vehicles.length / 3, queue: 0, outside: 0, vehicles },
+  t,
+  node: 'traffic',
+  kind: 'traffic',
+  perHour: 900,
+  came: 9,
+  left: 0,
+  inside: vehicles.length / 3,
+  queue: 0,
+  outside: 0,
+  vehicles,
 });
 
 const seen = (...lines: JournalLine[]): TrafficView => {
@@ -37,7 +45,7 @@ describe('between two reports', () => {
   const district = seen(
     roads,
     told(1000, [1, 0, 500, 2, 1, 900, 3, 1, 800]),
-    told(2000, [...[1, 0, 600], ...[2, 2, 40], ...[3, 1, 800], ...[4, 0, 100]]),
+    told(2000, [1, 0, 600, 2, 2, 40, 3, 1, 800, 4, 0, 100]),
   );
   const at = (ms: number) => driversAt(district, ms);
 

@@ -44,14 +44,20 @@ export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[])
     const { id, movements = [] } = group;
     if (movements.length === 0) {
       return ALL_WAYS.map((direction) => ({
-        ...{ group: id, direction, isGuessed: true, from: undefined },
+        group: id,
+        direction,
+        isGuessed: true,
+        from: undefined,
       }));
     }
     const streets = [...new Set(movements.map(({ from }) => streetOf(from)))];
     return movements
       .filter(({ from }) => streets.indexOf(streetOf(from)) % approaches.length === place)
       .map(({ from, direction = 's' }) => ({
-        ...{ group: id, direction: DIRECTIONS[direction] ?? 's', isGuessed: false, from },
+        group: id,
+        direction: DIRECTIONS[direction] ?? 's',
+        isGuessed: false,
+        from,
       }));
   });
 

@@ -90,7 +90,8 @@ const greenOf = (group: string, intersection: Intersection, plan: Plan | undefin
   const { stages, programs } = intersection;
   const own = plan?.intersections.find(({ id }) => id === intersection.id)?.splits;
   const program = programs?.[0]?.steps.map(({ stage, greenS }) => ({
-    ...{ stage, splitS: greenS + LOST_S },
+    stage,
+    splitS: greenS + LOST_S,
   }));
   const turns = own ?? program ?? stages.map(({ id }) => ({ stage: id, splitS: 5 * LOST_S }));
   const cycleS = turns.reduce((sum, { splitS }) => sum + splitS, 0);

@@ -67,7 +67,10 @@ export class QueueModel {
     this.#drivers = new Drivers(this.roads, plans[0], chance);
     this.#nowMs = startMs;
     this.#queues = this.roads.lanes.map((lane) => ({
-      ...{ lane, vehicles: [], isBlocked: false, passedM: undefined },
+      lane,
+      vehicles: [],
+      isBlocked: false,
+      passedM: undefined,
       passedMs: Number.NEGATIVE_INFINITY,
     }));
     this.#stopLines = new Map(

@@ -66,8 +66,13 @@ export class QueueSensors {
           turn
             ? [
                 {
-                  ...{ kind: 'vehicle', vehicle: `${id}`, place: 'approach', lane: lane.name },
-                  ...{ group: turn.group, distanceM: lengthM - m, speedMps },
+                  kind: 'vehicle',
+                  vehicle: `${id}`,
+                  place: 'approach',
+                  lane: lane.name,
+                  group: turn.group,
+                  distanceM: lengthM - m,
+                  speedMps,
                 },
               ]
             : [],
@@ -81,7 +86,8 @@ export class QueueSensors {
     const step = {
       vehicles: this.#model.queueOf(lane).vehicles,
       passings: all.filter(({ turn }) => turn.lane === lane),
-      ...{ nowMs: this.#model.nowMs, vehicleM: CAR_M },
+      nowMs: this.#model.nowMs,
+      vehicleM: CAR_M,
     };
     const advanceM = lengthM - advanceMOf(lane);
     return [
@@ -102,11 +108,15 @@ export class QueueSensors {
       near.some((one) => one.speedMps < STANDING_MPS && one.m >= fromM && one.m < toM);
     return [
       this.#loop(lane, {
-        ...{ place: 'stopLine', distanceM: STOP_LINE_M, passed },
+        place: 'stopLine',
+        distanceM: STOP_LINE_M,
+        passed,
         isTaken: stands(lengthM - STOP_LINE_M, Number.POSITIVE_INFINITY),
       }),
       this.#loop(lane, {
-        ...{ place: 'advance', distanceM: advanceM, passed: crossed },
+        place: 'advance',
+        distanceM: advanceM,
+        passed: crossed,
         isTaken: stands(atM, atM + CAR_M + STOP_LINE_M),
       }),
     ];
@@ -119,7 +129,11 @@ export class QueueSensors {
     const sinceMs = nowMs - (this.#leftMs.get(loop) ?? this.#startMs);
     const over = (site.passed * (CAR_M + STOP_LINE_M)) / (lane.road.speedMps * STEP_S);
     return {
-      ...{ kind: 'loop', loop, ...site, lanes: [lane.name], groups: groupsOf(lane) },
+      kind: 'loop',
+      loop,
+      ...site,
+      lanes: [lane.name],
+      groups: groupsOf(lane),
       occupancy: isTaken ? 1 : Math.min(1, over),
       gapS: isTaken ? 0 : sinceMs / 1000,
     };

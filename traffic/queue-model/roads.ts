@@ -148,7 +148,9 @@ const roadOf = ({ from, to, lengthM, speedMps }: Link, place: number): Draft => 
 });
 
 const edge = (ends: Pick<Road, 'id' | 'from' | 'to' | 'towards'>): Draft => ({
-  ...{ ...ends, lengthM: EDGE_M, speedMps: SPEED_MPS },
+  ...ends,
+  lengthM: EDGE_M,
+  speedMps: SPEED_MPS,
   lanes: [],
   choices: [],
 });

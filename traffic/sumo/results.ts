@@ -49,12 +49,19 @@ export class Results {
     const precision = optionOf(this.#scenario.values, 'precision');
     const isCoarse = precision !== undefined && Number(precision) < PRECISION_MIN;
     return [
-      ...['--tripinfo-output', join(this.#folder, TRIPS)],
-      ...['--statistic-output', join(this.#folder, STATISTICS)],
-      ...['--tripinfo-output.write-unfinished', 'true'],
-      ...['--tripinfo-output.write-undeparted', 'true', '--duration-log.statistics', 'true'],
+      '--tripinfo-output',
+      join(this.#folder, TRIPS),
+      '--statistic-output',
+      join(this.#folder, STATISTICS),
+      '--tripinfo-output.write-unfinished',
+      'true',
+      '--tripinfo-output.write-undeparted',
+      'true',
+      '--duration-log.statistics',
+      'true',
       // The emissions of each vehicle, by SUMO's model of its class (HBEFA3).
-      ...['--device.emissions.probability', '1'],
+      '--device.emissions.probability',
+      '1',
       // Since SUMO 1.24 outputs may be tables.
       ...(this.#scenario.values.has('output.format') ? ['--output.format', 'xml'] : []),
       ...(isCoarse ? ['--precision', `${PRECISION_MIN}`] : []),

@@ -214,7 +214,9 @@ const runningScenario = ({
     const readAt = (id: string, list: readonly Reading[]): Read => {
       const [at, timed] = [called.get(id), edges?.get(id)];
       return {
-        ...{ sensing, stepS, readings: [...list] },
+        sensing,
+        stepS,
+        readings: [...list],
         ...(at && { people: [...at] }),
         ...(timed && { edges: [...timed] }),
       };
@@ -225,8 +227,12 @@ const runningScenario = ({
       reads: new Map([...readings].map(([id, list]) => [id, readAt(id, list)])),
       sightings: spotter?.see(observations, driving) ?? [],
       people: waiting,
-      ...{ departed, arrived, teleported: teleportStarted },
-      ...{ emergencyStopping, colliding, expected },
+      departed,
+      arrived,
+      teleported: teleportStarted,
+      emergencyStopping,
+      colliding,
+      expected,
       troubles: [...observations.refused.map(({ message }) => message), ...observations.troubles],
     };
   };

@@ -86,7 +86,10 @@ export const programElements: Readonly<
   WAUT: ({ programs }, element) => {
     const { refTime } = element.attributes;
     programs.push({
-      ...{ light: '', id: text(element, 'id'), type: SWITCH, phases: [] },
+      light: '',
+      id: text(element, 'id'),
+      type: SWITCH,
+      phases: [],
       offsetS: refTime === undefined ? 0 : number(element, 'refTime'),
       switches: [{ atS: Number.NEGATIVE_INFINITY, to: text(element, 'startProg') }],
     });

@@ -101,8 +101,12 @@ export interface NetworkReader {
 /** The same, with the caller passing the pieces. Both functions throw `NetworkError`. */
 export const networkReader = (check?: XmlHandler['open']): NetworkReader => {
   const draft: Draft = {
-    ...{ edges: [], junctions: [], connections: [], programs: [] },
-    ...{ rows: new Map(), names: new Map() },
+    edges: [],
+    junctions: [],
+    connections: [],
+    programs: [],
+    rows: new Map(),
+    names: new Map(),
   };
   let isRooted = false;
   let version: string | undefined;
@@ -148,8 +152,11 @@ const elements: Readonly<Record<string, (draft: Draft, element: Element) => void
     const ends = from !== undefined && to !== undefined ? { start: from, end: to } : {};
     names.set(id, id);
     edges.push({
-      ...{ id, use: once(names, use, () => use), ...ends },
-      ...{ crosses: words(crossingEdges), lanes: [] },
+      id,
+      use: once(names, use, () => use),
+      ...ends,
+      crosses: words(crossingEdges),
+      lanes: [],
     });
   },
   lane: ({ edges }, element) => {
@@ -227,8 +234,18 @@ const shapeOf = ({ attributes: { shape = '' }, fail }: Element): Point[] =>
 const WALKERS = new Set(['pedestrian', 'wheelchair']);
 const RIDERS = new Set([...WALKERS, 'bicycle', 'scooter']);
 const CARRIERS = new Set([
-  ...['bus', 'coach', 'tram', 'rail', 'rail_urban', 'rail_electric', 'rail_fast', 'subway'],
-  ...['taxi', 'bicycle', 'emergency', 'authority'],
+  'bus',
+  'coach',
+  'tram',
+  'rail',
+  'rail_urban',
+  'rail_electric',
+  'rail_fast',
+  'subway',
+  'taxi',
+  'bicycle',
+  'emergency',
+  'authority',
 ]);
 
 /** The users of a lane that allows only these classes. An empty list allows all. */

@@ -182,7 +182,12 @@ class SumoProcess {
 
 /** Options that this client needs, after those of the caller. */
 const ownArguments = ({ args, program }: SumoOptions, port: number): string[] => [
-  ...['--remote-port', `${port}`, '--num-clients', '1', '--no-step-log', 'true'],
+  '--remote-port',
+  `${port}`,
+  '--num-clients',
+  '1',
+  '--no-step-log',
+  'true',
   // Without its data folder SUMO would download the schemas, and reject every file where it cannot.
   ...(args.includes('--xml-validation') ? [] : ['--xml-validation', 'never']),
   // A scenario with `random` would have another seed in each run.

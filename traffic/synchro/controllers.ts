@@ -82,7 +82,11 @@ export const controllersOf = (tables: Tables): Controller[] =>
     const phases = phasesOf(tables, { id, records, cycleS, offsetS });
     const nodes = nodesOf(plan, id);
     return {
-      ...{ id, nodes, cycleS, offsetS, phases },
+      id,
+      nodes,
+      cycleS,
+      offsetS,
+      phases,
       isCoordinated: setting('controltype') === COORDINATED,
       movements: nodes.flatMap((node) => movementsOf(tables, node, phases)),
     };
@@ -123,7 +127,14 @@ const phasesOf = ({ number }: Tables, { id, records, cycleS, offsetS }: Timed): 
           : within(end - start, cycleS) || cycleS;
       const walkS = value('walk') ?? 0;
       return {
-        ...{ number: phase, barrier, ring, position, amberS, redClearanceS, splitS, walkS },
+        number: phase,
+        barrier,
+        ring,
+        position,
+        amberS,
+        redClearanceS,
+        splitS,
+        walkS,
         minGreenS: needed('mingreen', 'MinGreen'),
         startS: within(startS, cycleS),
         recall: value('recall') ?? 0,
@@ -160,7 +171,13 @@ const movementsOf = (
     const from = upstream?.get(heading) ?? '';
     const exit = Object.entries(HEADINGS).find(([back]) => upstream?.get(back) === to)?.[1];
     return {
-      ...{ node, turn, from, to, exit, protectedBy, permittedBy },
+      node,
+      turn,
+      from,
+      to,
+      exit,
+      protectedBy,
+      permittedBy,
       heading: heading as Heading,
     };
   });

@@ -105,7 +105,9 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   const offsetS = within(program.offsetS + startS, controller.cycleS);
   return {
     description: {
-      ...{ groups, ...relations, stages },
+      groups,
+      ...relations,
+      stages,
       ...(adaptiveStages.length > 0 && { adaptiveStages }),
       programs: [problem ? { ...steps, offsetS } : program],
     },

@@ -36,8 +36,10 @@ export const lampsOf = (controller: Controller): Lamps[] => {
   const crossings = walks.map((phase, k): Lamps => {
     const id = names[vehicles.length + k] ?? '';
     return {
-      ...{ group: walkGroup(id, phase), movements: [] },
-      ...{ protectedBy: [phase.number], permittedBy: [] },
+      group: walkGroup(id, phase),
+      movements: [],
+      protectedBy: [phase.number],
+      permittedBy: [],
     };
   });
   return [...groups, ...crossings];
@@ -86,7 +88,8 @@ const vehicleGroup = (
         ? 'minimum'
         : undefined;
   return {
-    ...{ id, kind: 'vehicle' },
+    id,
+    kind: 'vehicle',
     ...(number !== undefined && { number }),
     minGreenS,
     maxGreenS: Math.max(minGreenS, rounded(greenS)),
@@ -106,7 +109,9 @@ const vehicleGroup = (
 const walkGroup = (id: string, phase: Phase): NumberedGroup => {
   const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.leaveS;
   return {
-    ...{ id, kind: 'pedestrian', number: phase.number },
+    id,
+    kind: 'pedestrian',
+    number: phase.number,
     minGreenS: phase.walkS,
     maxGreenS: Math.max(phase.walkS, rounded(greenS)),
     amberS: Math.max(phase.leaveS, 1),

@@ -128,7 +128,8 @@ const greensOf = (
   const green = (phase: Phase, [fromS, untilS]: Span): Green => {
     const amberS = Math.max(phase.amberS, isWalk ? 0 : group.amberS);
     return {
-      ...{ fromS: phase.startS + fromS, untilS: phase.startS + untilS },
+      fromS: phase.startS + fromS,
+      untilS: phase.startS + untilS,
       ...(!isWalk && amberS > group.amberS && { amberS }),
     };
   };

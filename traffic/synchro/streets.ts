@@ -38,7 +38,10 @@ export const streetsOf = (tables: Tables, served: readonly Served[]): Link[] => 
         const from = way && owners.get(way.from);
         if (!from || from === to) continue;
         const link: Link = {
-          ...{ from: from.id, to: to.id, lengthM: way.lengthM, speedMps: way.speedMps },
+          from: from.id,
+          to: to.id,
+          lengthM: way.lengthM,
+          speedMps: way.speedMps,
           ...(way.lanes > 0 && { lanes: way.lanes }),
           fromGroups: groupsOf(from, (one) => one.node === way.from && one.to === way.next),
           toGroups: groupsOf(to, (one) => one.node === node && one.heading === heading),
@@ -97,7 +100,9 @@ const wayTo = (
     if (hasSignals(before)) {
       const lanes = tables.number(tables.links.get(last.node)?.get('lanes')?.get(last.heading));
       return {
-        ...{ from: before, next: node, lanes: lanes ?? 0 },
+        from: before,
+        next: node,
+        lanes: lanes ?? 0,
         lengthM: rounded(lengthM),
         speedMps: rounded(lengthM / seconds),
       };

@@ -81,7 +81,8 @@ const inPlan = (
   const { plans, plan, separator } = chosen;
   const recordsOf = (name: string) => tables.get(name)?.recordsIn(plan) ?? new Map();
   return {
-    ...{ plans, plan },
+    plans,
+    plan,
     settings: recordsOf('network').get('') ?? new Map(),
     nodes: tables.get('nodes')?.rows ?? new Map(),
     links: recordsOf('links'),

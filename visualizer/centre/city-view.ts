@@ -125,8 +125,12 @@ export class CityView {
   #scene(): Scene {
     const { shown, places, chosen } = this.#model;
     return {
-      ...{ districts: shown.value, places: places.value, chosen: chosen.value },
-      ...{ camera: this.#camera, size: this.#size, paint: this.#paint },
+      districts: shown.value,
+      places: places.value,
+      chosen: chosen.value,
+      camera: this.#camera,
+      size: this.#size,
+      paint: this.#paint,
     };
   }
 

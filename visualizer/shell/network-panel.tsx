@@ -22,13 +22,19 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
       <Slider
         name="Loss"
         unit="%"
-        {...{ min: 0, max: 60, step: 5, value: weather.loss }}
+        min={0}
+        max={60}
+        step={5}
+        value={weather.loss}
         change={(loss) => change({ ...weather, loss })}
       />
       <Slider
         name="Delay"
         unit="ms"
-        {...{ min: 1, max: 401, step: 20, value: weather.latency }}
+        min={1}
+        max={401}
+        step={20}
+        value={weather.latency}
         change={(latency) => change({ ...weather, latency })}
       />
       <div class="action-buttons">

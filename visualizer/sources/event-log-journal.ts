@@ -84,9 +84,14 @@ const intersectionOf = (id: string, groups: readonly string[], place: number): I
   groups: [...groups].sort(byNumber).map((group) => ({
     id: group,
     kind: group.endsWith(' walk') ? 'pedestrian' : 'vehicle',
-    ...{ minGreenS: 0, maxGreenS: 0, amberS: 0, redClearanceS: 0 },
+    minGreenS: 0,
+    maxGreenS: 0,
+    amberS: 0,
+    redClearanceS: 0,
   })),
-  ...{ conflicts: [], yields: [], stages: [] },
+  conflicts: [],
+  yields: [],
+  stages: [],
 });
 
 const REASONS: ReadonlyMap<number, EndReason> = new Map([

@@ -19,7 +19,12 @@ const timing = lan();
 
 const sighted = (node: string): Emitted => ({
   type: 'membership.sighted',
-  ...{ peer: node, store: storeOf(node), group: '', phase: 'joining', host: 'h', port: 1 },
+  peer: node,
+  store: storeOf(node),
+  group: '',
+  phase: 'joining',
+  host: 'h',
+  port: 1,
 });
 
 const setupOf = (nodes: readonly string[]): NodeSetup => ({
@@ -27,9 +32,14 @@ const setupOf = (nodes: readonly string[]): NodeSetup => ({
   nodes,
   inputs: (node, disk) => ({
     genesis: {
-      ...{ id: node, store: storeOf(node), district: DISTRICT, timing },
-      ...{ expect: nodes.length, isObserver: false },
-      ...{ stored: recover(disk).group, ballot: recover(disk).ballot },
+      id: node,
+      store: storeOf(node),
+      district: DISTRICT,
+      timing,
+      expect: nodes.length,
+      isObserver: false,
+      stored: recover(disk).group,
+      ballot: recover(disk).ballot,
     },
   }),
   startEvents: (node) => [

@@ -67,7 +67,12 @@ const [WEST, NORTH] = ['west', 'north'];
  */
 const crossingOf = ({ maxGreenS, turns = false }: Options): Intersection => {
   const group = (id: string): Group => ({
-    ...{ id, kind: 'vehicle', minGreenS: 1, maxGreenS, amberS: 0.5, redClearanceS: 0 },
+    id,
+    kind: 'vehicle',
+    minGreenS: 1,
+    maxGreenS,
+    amberS: 0.5,
+    redClearanceS: 0,
   });
   return {
     id: 'x',
@@ -84,7 +89,8 @@ const crossingOf = ({ maxGreenS, turns = false }: Options): Intersection => {
 };
 
 const STANDING: Order = {
-  ...{ intersection: 'x', order: 'flash' },
+  intersection: 'x',
+  order: 'flash',
   ready: nodes.map((node) => ({ node, incarnation: 1 })),
 };
 
@@ -95,8 +101,12 @@ const baseOf = (intersection: Intersection, { orders }: Options): State => ({
   entered: nodes.map((node) => ({ node, incarnation: 1 })),
   timescales: [
     {
-      ...{ term: 1, startMs: 0, clockBoundMs: BOUND_MS, horizonMs: HORIZON_MS },
-      ...{ driftPpm: timing.clockDriftPpmMax, related: [] },
+      term: 1,
+      startMs: 0,
+      clockBoundMs: BOUND_MS,
+      horizonMs: HORIZON_MS,
+      driftPpm: timing.clockDriftPpmMax,
+      related: [],
     },
   ],
 });
@@ -202,7 +212,9 @@ const sometimesCalled: Model['sometimes'] = {
 
 /** A preemption, such as for a fire engine. */
 const callOf = (group: string): Emitted => ({
-  ...{ type: 'replica.request', owner: 'client', ticket: 1 },
+  type: 'replica.request',
+  owner: 'client',
+  ticket: 1,
   command: { kind: 'preempt.call', id: 'p', intersection: 'x', group, forS: 60 },
 });
 
@@ -212,7 +224,7 @@ const ordersOf = (state: State | undefined): Emitted[] => {
   const command: Command = isOrdered
     ? { kind: 'order.end', intersection: 'x' }
     : { kind: 'order.give', intersection: 'x', order: 'flash' };
-  return [{ ...{ type: 'replica.request', owner: 'client', ticket: 1 }, command }];
+  return [{ type: 'replica.request', owner: 'client', ticket: 1, command }];
 };
 
 const isResting = (view: NodeView) => restingWithin(lampsAt(view), 1).length > 0;
@@ -279,7 +291,9 @@ export const rightsModel = (options: Options): Model => {
   const base = baseOf(crossingOf(options), options);
   const { name, title, bounds, counts } = options;
   return {
-    ...{ name, title, bounds },
+    name,
+    title,
+    bounds,
     ...(counts && { counts }),
     setup: setupOf(options, base),
     abstractLog: oracleLog({ leader: 'a', base, requestsMax: ASKED_MAX, ...options }),

@@ -24,9 +24,26 @@ import { timekeeper } from './timekeeper.ts';
 import { witness } from './witness.ts';
 
 const eventDomains: Readonly<Record<string, EventDomain>> = {
-  ...{ contract, membership, genesis, merge, detector, election, replica, lease },
-  ...{ enrolment, electorate, timekeeper, coordination, orders, demand, schedule, holder },
-  ...{ arrivals, phases, witness, node },
+  contract,
+  membership,
+  genesis,
+  merge,
+  detector,
+  election,
+  replica,
+  lease,
+  enrolment,
+  electorate,
+  timekeeper,
+  coordination,
+  orders,
+  demand,
+  schedule,
+  holder,
+  arrivals,
+  phases,
+  witness,
+  node,
 };
 
 export interface TestableMachine {

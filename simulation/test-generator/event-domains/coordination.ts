@@ -27,7 +27,8 @@ export const coordination: EventDomain = {
   contextsMax: 16,
   starts: {
     'a node': {
-      ...{ id: 'b', timing: self.timing },
+      id: 'b',
+      timing: self.timing,
       filed: [plan, { ...morning, cycleS: plan.cycleS + 15, intersections: longer }],
     },
   },

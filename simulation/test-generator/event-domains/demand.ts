@@ -11,7 +11,10 @@ import {
 } from './shared-values.ts';
 
 const input = (kind: string, group: string, active: boolean) => ({
-  ...{ type: 'lamps.input', input: kind, group, active },
+  type: 'lamps.input',
+  input: kind,
+  group,
+  active,
 });
 
 /** A pedestrian may call for group p. */

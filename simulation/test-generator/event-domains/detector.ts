@@ -6,8 +6,12 @@ import type { Context, EventDomain } from '../event-domain.ts';
 import { hear, messageFrom, self, voters, wait } from './shared-values.ts';
 
 const joined = (peer: string, k = 1) => ({
-  ...{ type: 'membership.joined', peer, peerIncarnation: k, store: `s${peer}` },
-  ...{ host: '127.0.0.1', port: 6000 },
+  type: 'membership.joined',
+  peer,
+  peerIncarnation: k,
+  store: `s${peer}`,
+  host: '127.0.0.1',
+  port: 6000,
 });
 const manyPeers = Array.from({ length: 20 }, (_, k) => hear(joined(`n${k}`)));
 const formed = hear({ type: 'genesis.formed', group: 'g' });

@@ -23,19 +23,25 @@ const lean = hear(messageFrom('a', leans));
 const vote = hear(messageFrom('a', votes));
 const beat = (from: string, leader?: string, of = 2): MachineEvent =>
   messageFrom(from, {
-    ...{ type: 'detector.beat', term: of, store: `s${from}`, index: 0, commit: 0 },
+    type: 'detector.beat',
+    term: of,
+    store: `s${from}`,
+    index: 0,
+    commit: 0,
     ...(leader !== undefined && { leader }),
   });
 /** The node is a candidate in term 3. */
 const stands: readonly Move[] = [
-  ...[hear(messageFrom('a', { ...leans, term: 3 })), written],
+  hear(messageFrom('a', { ...leans, term: 3 })),
+  written,
   hear(messageFrom('a', { ...votes, term: 3 })),
 ];
 const led: readonly Move[] = [configured, wait, lean, written, vote];
 /** Configures voters in which node b has another store, or b's store belongs to another node. */
 const renamed = (node: string, store: string) =>
   hear({
-    ...{ type: 'replica.configured', index: 0 },
+    type: 'replica.configured',
+    index: 0,
     voters: voters.map((one) => (one.node === 'b' ? { node, store } : one)),
   });
 
@@ -87,8 +93,12 @@ export const election: EventDomain = {
       claim(String(context['votedFor'] ?? 'a'), term(context), false),
       ...[lastIndex, lastIndex + 1].map((index) =>
         messageFrom('a', {
-          ...{ type: 'election.lean', term: term(context), store: 'sa', granted: false },
-          ...{ lastTerm, lastIndex: index },
+          type: 'election.lean',
+          term: term(context),
+          store: 'sa',
+          granted: false,
+          lastTerm,
+          lastIndex: index,
         }),
       ),
       // From node c, with the store of node a.
@@ -100,7 +110,7 @@ export const election: EventDomain = {
     ];
   },
   openings: [
-    [configured, claimed, hear({ type: 'replica.appended', ...{ index: 1, term: 1 }, ...none })],
+    [configured, claimed, hear({ type: 'replica.appended', index: 1, term: 1, ...none })],
     [configured, claimed, written, hear(beat('a', 'a'))],
     [configured, wait, lean],
     led,
@@ -115,7 +125,8 @@ export const election: EventDomain = {
     [configured, hear(beat('a', 'a')), wait, wait, wait, wait],
     [configured, hear(beat('a', 'a')), wait, wait, wait, wait, ...stands],
     [
-      ...[configured, hear(beat('a', 'a'))],
+      configured,
+      hear(beat('a', 'a')),
       hear(messageFrom('c', { type: 'election.poll', term: 3, ...log })),
       hear(messageFrom('a', { type: 'election.handover', term: 2 })),
       ...stands.slice(1),

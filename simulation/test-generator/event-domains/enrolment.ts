@@ -24,8 +24,11 @@ export const enrolment: EventDomain = {
     committed(admit('a')),
     committed({ kind: 'district.dismiss', node: 'b' }),
     {
-      ...{ type: 'replica.answered', owner: 'enrolment', ticket: 1 },
-      ...{ problems: ['no'], transient: false },
+      type: 'replica.answered',
+      owner: 'enrolment',
+      ticket: 1,
+      problems: ['no'],
+      transient: false,
     },
   ],
 };

@@ -11,8 +11,14 @@ interface Ballot {
   readonly store: string;
 }
 const node = {
-  ...{ id: 'b', store: self.store, district: 'd', timing, expect: 2 },
-  ...{ isObserver: false, stored: null, ballot: null },
+  id: 'b',
+  store: self.store,
+  district: 'd',
+  timing,
+  expect: 2,
+  isObserver: false,
+  stored: null,
+  ballot: null,
 };
 const promised = ({ promised: ballot }: Context): Ballot =>
   (ballot as Ballot | null) ?? { round: 1, node: 'a', store: 'sa' };
@@ -29,8 +35,13 @@ const voters = ['a', 'b'].map(voter);
 const own: Ballot = { round: 1, node: 'b', store: 'sb' };
 const settled = hear({ type: 'membership.settled' });
 const met = hear({
-  ...{ type: 'membership.sighted', peer: 'a', store: 'sa', group: '', phase: 'member' },
-  ...{ host: '127.0.0.1', port: 6000 },
+  type: 'membership.sighted',
+  peer: 'a',
+  store: 'sa',
+  group: '',
+  phase: 'member',
+  host: '127.0.0.1',
+  port: 6000,
 });
 const written = (ticket: number) => hear({ type: 'storage.written', owner: 'genesis', ticket });
 /** The node's own ballot is stored, and the other nodes are asked for promises. */
@@ -40,7 +51,11 @@ const promise = hear(messageFrom('a', { type: 'genesis.promise', ...said }));
 const accept = hear(messageFrom('a', { type: 'genesis.accept', ...said }));
 const accepting = hear(
   messageFrom('a', {
-    ...{ type: 'genesis.propose', district: 'd', genesis: 'n', voters, quorum: 2 },
+    type: 'genesis.propose',
+    district: 'd',
+    genesis: 'n',
+    voters,
+    quorum: 2,
     ballot: { round: 1, node: 'a', store: 'sa' },
   }),
 );

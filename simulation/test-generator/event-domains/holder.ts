@@ -26,14 +26,12 @@ import {
 } from './shared-values.ts';
 
 const node = {
-  ...{
-    id: 'b',
-    incarnation: 1,
-    timing,
-    filed: timing,
-    intersection: sharedIntersection,
-    settled: null,
-  },
+  id: 'b',
+  incarnation: 1,
+  timing,
+  filed: timing,
+  intersection: sharedIntersection,
+  settled: null,
 };
 const committedUp = up.map((command, k) => hear(committed(command, k + 1)));
 const synced = { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false };

@@ -8,17 +8,33 @@ import { hear, messageFrom, self, timing, wait } from './shared-values.ts';
 
 const contract = { timing, discovery: discoveryDefault };
 const node = {
-  ...{ id: 'b', incarnation: 2, outbids: 0, store: 'sb', district: 'd', contract },
-  ...{ filed: timing, agreed: null, versions: [1, 1], isObserver: false },
+  id: 'b',
+  incarnation: 2,
+  outbids: 0,
+  store: 'sb',
+  district: 'd',
+  contract,
+  filed: timing,
+  agreed: null,
+  versions: [1, 1],
+  isObserver: false,
 };
 const group = ({ group: own }: Context) => [own || 'g', ''];
 const digest = contractDigest(contract);
 const stay = (value: unknown) => [value];
 const announced = (from: string, rest: object = {}) =>
   messageFrom(from, {
-    ...{ type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000 },
-    ...{ store: `s${from}`, phase: 'member', asks: false, versions: [1, 1], contract: digest },
-    ...{ term: 1, ...rest },
+    type: 'membership.announce',
+    district: 'd',
+    host: '127.0.0.1',
+    port: 6000,
+    store: `s${from}`,
+    phase: 'member',
+    asks: false,
+    versions: [1, 1],
+    contract: digest,
+    term: 1,
+    ...rest,
   });
 const opened = hear({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
 /** A member that has settled in its cluster. */
@@ -26,13 +42,19 @@ const settled = [opened, wait, wait, hear({ type: 'genesis.formed', group: 'g' }
 /** Another node reports this incarnation as failed. The node answers after a while. */
 const declaredFailed = hear(
   messageFrom('a', {
-    ...{ type: 'detector.obituary', peer: 'b', peerIncarnation: 2, reason: 'a reason' },
+    type: 'detector.obituary',
+    peer: 'b',
+    peerIncarnation: 2,
+    reason: 'a reason',
   }),
 );
 /** The other node with this id has been here for an hour. */
 const challengedBySenior = messageFrom('b', {
-  ...{ type: 'membership.challenge', district: 'd', store: 'sz', presentMs: 3_600_000 },
-  ...{ reply: { host: '127.0.0.1', port: 6000 } },
+  type: 'membership.challenge',
+  district: 'd',
+  store: 'sz',
+  presentMs: 3_600_000,
+  reply: { host: '127.0.0.1', port: 6000 },
 });
 const manyPeers = Array.from({ length: 40 }, (_, k) => hear(announced(`n${k}`)));
 

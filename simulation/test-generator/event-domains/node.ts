@@ -9,12 +9,24 @@ import { soleIntersection, timing } from './shared-values.ts';
 export const node: EventDomain = {
   starts: {
     'a node': {
-      ...{ id: 'b', incarnation: 1, outbids: 0, store: 'sb', district: 'd' },
+      id: 'b',
+      incarnation: 1,
+      outbids: 0,
+      store: 'sb',
+      district: 'd',
       contract: { timing: lan(), discovery: discoveryDefault },
-      ...{ filed: timing, versions: [1, 1], expect: 3, isObserver: false },
-      ...{ intersection: soleIntersection, links: [], filedPlans: [] },
+      filed: timing,
+      versions: [1, 1],
+      expect: 3,
+      isObserver: false,
+      intersection: soleIntersection,
+      links: [],
+      filedPlans: [],
       stored: {
-        ...{ group: null, ballot: null, settled: null, contract: null },
+        group: null,
+        ballot: null,
+        settled: null,
+        contract: null,
         vote: { term: 0, votedFor: null },
         log: { base: null, first: 1, entries: [] },
       },

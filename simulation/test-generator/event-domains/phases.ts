@@ -20,8 +20,15 @@ const node = { id: 'b', timing };
 const lamps = (p: string, q: string): MachineEvent => ({ type: 'lamps.shown', lamps: { p, q } });
 const timed: Intersection = { ...soleIntersection, control: 'fixed' };
 const expected = (rest: object): MachineEvent => ({
-  ...{ type: 'arrivals.expected', sensing: 'vehicles', stepS: 1, lanes: [], flows: [] },
-  ...{ inside: 0, stuck: [], barred: [], overdue: [] },
+  type: 'arrivals.expected',
+  sensing: 'vehicles',
+  stepS: 1,
+  lanes: [],
+  flows: [],
+  inside: 0,
+  stuck: [],
+  barred: [],
+  overdue: [],
   ...rest,
 });
 const coming = (group: string) => ({
@@ -35,7 +42,8 @@ const transit = (group: string, forS: number) =>
   committed({ kind: 'priority.call', id: 'bus', intersection: 'x', group, forS }, 6);
 
 const ordered = (...orders: readonly Pick<Order, 'order' | 'of'>[]): MachineEvent => ({
-  ...{ type: 'orders.changed', orders: orders.map((order) => ({ intersection: 'x', ...order })) },
+  type: 'orders.changed',
+  orders: orders.map((order) => ({ intersection: 'x', ...order })),
 });
 
 const ready = hear({ type: 'lamps.ready' });
@@ -58,7 +66,10 @@ export const phases: EventDomain = {
     'a node without lamps': { ...node, intersection: null },
   },
   leaves: [
-    ...['replica.committed', 'replica.restored', 'arrivals.expected', 'lamps.shown'],
+    'replica.committed',
+    'replica.restored',
+    'arrivals.expected',
+    'lamps.shown',
     'orders.changed',
   ],
   values: {
@@ -117,8 +128,12 @@ export const phases: EventDomain = {
     [...amber, wait, hear(preempt('r'))],
     // Too late to replace the sequence that was sent.
     ...['p', 'r'].map((group) => [
-      ...[...sensing, stall(5_100), hear(expected(coming('q'))), hear(preempt(group))],
-      ...[stall(5_000), wait],
+      ...sensing,
+      stall(5_100),
+      hear(expected(coming('q'))),
+      hear(preempt(group)),
+      stall(5_000),
+      wait,
     ]),
     [...sensing, hear(transit('q', 20)), wait, hear(expected(coming('p')))],
     [...green, hear(transit('q', 20)), wait, wait, wait, wait],

@@ -26,7 +26,9 @@ const atEnd = (context: Context): number[] => {
 const formed = hear({ type: 'genesis.formed', group: 'g', voters });
 const elected = (leader: string, term: number) => hear({ type: 'election.elected', leader, term });
 const request: MachineEvent = {
-  ...{ type: 'replica.request', owner: 'x', ticket: 1 },
+  type: 'replica.request',
+  owner: 'x',
+  ticket: 1,
   command: admit('z'),
 };
 const text = JSON.stringify(state);
@@ -81,8 +83,11 @@ export const replica: EventDomain = {
       { index: 0, offset: 0, data: text },
     ].map((part) =>
       messageFrom('a', {
-        ...{ type: 'replica.chunk', term: number(context, 'term'), indexTerm: 1 },
-        ...{ ...part, total: text.length },
+        type: 'replica.chunk',
+        term: number(context, 'term'),
+        indexTerm: 1,
+        ...part,
+        total: text.length,
       }),
     ),
     ...[1, 2].map((ticket) =>

@@ -5,14 +5,23 @@ import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
 
 export const opened = (term = 1, startMs = 0): Command => ({
-  ...{ kind: 'timescale.open', term, startMs, clockBoundMs: timing.clockBoundMsMax },
-  ...{ horizonMs: timing.rightHorizonMs, driftPpm: timing.clockDriftPpmMax },
+  kind: 'timescale.open',
+  term,
+  startMs,
+  clockBoundMs: timing.clockBoundMsMax,
+  horizonMs: timing.rightHorizonMs,
+  driftPpm: timing.clockDriftPpmMax,
 });
 export const entered = (node: string, incarnation = 1): Command => ({
-  ...{ kind: 'right.enter', node, incarnation },
+  kind: 'right.enter',
+  node,
+  incarnation,
 });
 export const granted = (group: string, fromMs: number, untilMs: number): Command => ({
-  ...{ kind: 'right.grant', intersection: 'x', term: 1, nowMs: fromMs },
+  kind: 'right.grant',
+  intersection: 'x',
+  term: 1,
+  nowMs: fromMs,
   present: ['a', 'b'].map((node) => ({ node, sinceMs: fromMs })),
   last: {
     stage: group.toUpperCase(),
@@ -23,22 +32,36 @@ export const granted = (group: string, fromMs: number, untilMs: number): Command
   grants: [{ group, permissive: false, fromMs, untilMs }],
 });
 export const called = (group: string): Command => ({
-  ...{ kind: 'preempt.call', id: 'fire', intersection: 'x', group, forS: 30 },
+  kind: 'preempt.call',
+  id: 'fire',
+  intersection: 'x',
+  group,
+  forS: 30,
 });
 export const cleared: Command = { kind: 'preempt.clear', id: 'fire' };
 /** Yellow flash by order, before and after both nodes have left their signals. */
 export const flash: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
 export const signalsAgain: Command = { kind: 'order.end', intersection: 'x' };
 export const left = (node: string): Command => ({
-  ...{ kind: 'order.ready', intersection: 'x', node, incarnation: 1 },
+  kind: 'order.ready',
+  intersection: 'x',
+  node,
+  incarnation: 1,
 });
 export const rested = (fromMs: number, untilMs: number): Command => ({
-  ...{ kind: 'right.rest', intersection: 'x', term: 1, nowMs: fromMs },
+  kind: 'right.rest',
+  intersection: 'x',
+  term: 1,
+  nowMs: fromMs,
   present: ['a', 'b'].map((node) => ({ node, sinceMs: fromMs })),
-  ...{ fromMs, untilMs },
+  fromMs,
+  untilMs,
 });
 /** Both nodes are admitted and running. */
 export const up: readonly Command[] = [
-  ...[admit('a', sharedIntersection), admit('b', sharedIntersection)],
-  ...[entered('a'), entered('b'), opened()],
+  admit('a', sharedIntersection),
+  admit('b', sharedIntersection),
+  entered('a'),
+  entered('b'),
+  opened(),
 ];

@@ -36,7 +36,10 @@ export const schedule: EventDomain = {
     committed(cleared, 6),
     committed(flash, 7),
     ...[true, false].map((isDark) => ({
-      ...{ type: 'demand.changed', intersection: 'x', calls: isDark ? [] : ['p'], isDark },
+      type: 'demand.changed',
+      intersection: 'x',
+      calls: isDark ? [] : ['p'],
+      isDark,
     })),
   ],
   openings: [

@@ -22,7 +22,10 @@ export const stall = (ms: number): Move => ({ type: 'stall', ms });
 /** A message as a machine receives it. */
 export const messageFrom = (from: string, message: MachineEvent): MachineEvent => ({
   ...message,
-  ...{ from, group: 'g', incarnation: 1, bytes: 100 },
+  from,
+  group: 'g',
+  incarnation: 1,
+  bytes: 100,
 });
 
 const group = (id: string) =>
@@ -65,18 +68,29 @@ export const plan = {
 };
 
 export const committed = (command: Command, index = 1, term = 1): MachineEvent => ({
-  ...{ type: 'replica.committed', index, term, command },
+  type: 'replica.committed',
+  index,
+  term,
+  command,
 });
 export const restored = (rest: Partial<State> = {}, index = 0): MachineEvent => ({
-  ...{ type: 'replica.restored', index, term: 0, state: { ...state, ...rest } },
+  type: 'replica.restored',
+  index,
+  term: 0,
+  state: { ...state, ...rest },
 });
 /** The command that admits a node, with its intersection. */
 export const admit = (node: string, intersection?: Intersection): Command => ({
-  ...{ kind: 'district.admit', node, store: `s${node}`, links: [] },
+  kind: 'district.admit',
+  node,
+  store: `s${node}`,
+  links: [],
   ...(intersection && { intersection }),
 });
 /** A member as the replicated state has it. */
 export const member = (node: string, intersection?: Intersection) => ({
-  ...{ node, store: `s${node}`, links: [] },
+  node,
+  store: `s${node}`,
+  links: [],
   ...(intersection && { intersection }),
 });

@@ -46,7 +46,8 @@ test('a stopwatch is called before an event is delivered and after all receivers
         if (type === 'b') throw new Error('bad');
       },
     }),
-    ...{ now: () => 7, observe: () => {} },
+    now: () => 7,
+    observe: () => {},
     stopwatch: {
       begin: ({ type, at }) => told.push(`begin ${type} ${at}`),
       end: ({ type }) => told.push(`end ${type}`),
@@ -54,8 +55,13 @@ test('a stopwatch is called before an event is delivered and after all receivers
   });
   expect(() => put({ type: 'a' })).toThrow('bad');
   expect(told).toEqual([
-    ...['begin a 7', 'first a', 'second a', 'end a'],
-    ...['begin b 7', 'first b', 'end b'],
+    'begin a 7',
+    'first a',
+    'second a',
+    'end a',
+    'begin b 7',
+    'first b',
+    'end b',
   ]);
 });
 

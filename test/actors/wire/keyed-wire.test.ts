@@ -146,7 +146,9 @@ describe('a challenge', () => {
     }
     world.run(500);
     expect(said(world).filter((type) => type !== 'wire.challenge')).toEqual([
-      ...['membership.announce', 'wire.proof', 'membership.announce'],
+      'membership.announce',
+      'wire.proof',
+      'membership.announce',
     ]);
     const answer = saidBy1(world).find(({ type }) => type === 'wire.proof');
     expect(Buffer.from(answer?.bytes ?? []).toString()).toContain('aaaa');

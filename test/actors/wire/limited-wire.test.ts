@@ -14,7 +14,8 @@ import { announce, inGroup, sender } from './wire-fixture.ts';
 
 const limits: OperatorLimits = { commands: ['plan', 'order', 'priority'], intersections: ['x1'] };
 const plan = (...ids: string[]) => ({
-  ...{ id: 'rush', cycleS: 60 },
+  id: 'rush',
+  cycleS: 60,
   intersections: ids.map((id) => ({ id, offsetS: 0, splits: [{ stage: 'a', splitS: 60 }] })),
 });
 const call = { id: 'c', group: 'a', forS: 10 };

@@ -41,7 +41,11 @@ describe('the wire sends', () => {
 
   /** Three of these are too long for a datagram. */
   const prepare = (count: number): Message => ({
-    ...{ type: 'replica.prepare', term: 1, prevIndex: 0, prevTerm: 0, commit: 0 },
+    type: 'replica.prepare',
+    term: 1,
+    prevIndex: 0,
+    prevTerm: 0,
+    commit: 0,
     entries: Array.from({ length: count }, () => ({
       term: 1,
       command: { kind: 'term.open', leader: 'n1', filler: 'x'.repeat(350) },
@@ -58,7 +62,10 @@ describe('the wire sends', () => {
     };
     expect([prepare(24), prepare(1)].map((one) => wayOf(one))).toEqual(['one', 'all']);
     expect([prepare(8), prepare(1), prepare(0), beat].map((one) => wayOf(one))).toEqual([
-      ...['one', 'one', 'one', 'all'],
+      'one',
+      'one',
+      'one',
+      'all',
     ]);
     world.run(200);
     expect(wayOf(prepare(1))).toBe('all');

@@ -4,7 +4,9 @@ import { afterMs, timesToGreen } from '../../../bin/operator/times-to-green.ts';
 import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
 
 const likely = (earliestMs: number, latestMs: number, likelyMs: number) => ({
-  ...{ earliestMs, latestMs, likelyMs },
+  earliestMs,
+  latestMs,
+  likelyMs,
   confidence: 90,
 });
 

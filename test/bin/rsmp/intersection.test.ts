@@ -57,7 +57,12 @@ test('flashing is ordered as long as the order stands, and until the lamps have 
 });
 
 const lane = (id: string, from: string) => ({
-  ...{ id, kind: 'vehicle' as const, minGreenS: 5, maxGreenS: 9, amberS: 3, redClearanceS: 1 },
+  id,
+  kind: 'vehicle' as const,
+  minGreenS: 5,
+  maxGreenS: 9,
+  amberS: 3,
+  redClearanceS: 1,
   movements: [{ link: 0, from, to: 'out' }],
 });
 const [place] = crossroads(1, 1).intersections;
@@ -71,8 +76,13 @@ test('vehicles are counted where they leave, in whole intervals', () => {
   ]);
   const counts = new TrafficCounts(logics, 0);
   const vehicle = (name: string, distanceM: number) => ({
-    ...{ kind: 'vehicle' as const, vehicle: name, place: 'approach' as const, lane: 'x_0' },
-    ...{ group: 'EW', distanceM, speedMps: 10 },
+    kind: 'vehicle' as const,
+    vehicle: name,
+    place: 'approach' as const,
+    lane: 'x_0',
+    group: 'EW',
+    distanceM,
+    speedMps: 10,
   });
   for (let k = 0; k < 60; k += 1) {
     const here = k % 10 < 5 ? [vehicle(`v${Math.floor(k / 10)}`, 20 - 4 * (k % 10))] : [];

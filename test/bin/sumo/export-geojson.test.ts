@@ -21,7 +21,9 @@ test('points are intersections with groups and plans, and lines are links, in de
   const [first, second] = features;
   expect(first?.geometry).toEqual({ type: 'Point', coordinates: [8, 50] });
   expect(first?.properties).toMatchObject({
-    ...{ id: 'a1', number: 1, groups: expect.arrayContaining([expect.anything()]) },
+    id: 'a1',
+    number: 1,
+    groups: expect.arrayContaining([expect.anything()]),
     plans: [{ id: district.plans[0]?.id }],
   });
   const [from, to] = district.intersections;
@@ -62,8 +64,10 @@ describe('with a status', () => {
     const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
     const [first, second] = features.map(({ properties }) => properties['now']);
     expect(first).toEqual({
-      ...{ nodes: ['n1'], green: ['W-s'] },
-      ...{ alarms: ['n1 has no lamp driver'], orders: ['stage main'] },
+      nodes: ['n1'],
+      green: ['W-s'],
+      alarms: ['n1 has no lamp driver'],
+      orders: ['stage main'],
     });
     expect(second).toEqual({ nodes: [], green: [], alarms: [], orders: [] });
   });

@@ -22,7 +22,8 @@ test('every mistake is reported with its place and the correct form', () => {
 const hurt = async (words: Partial<FaultOptions>, { seed = 1, forS = 60 } = {}) => {
   const watch = new FaultEffects();
   const city = new City({
-    ...{ seed, district: town(5) },
+    seed,
+    district: town(5),
     shown: ({ intersection, lamps }) => watch.show(intersection, lamps),
   });
   city.start();

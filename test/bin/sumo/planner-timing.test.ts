@@ -22,8 +22,11 @@ const watched = (tookMs: readonly number[]) => {
 
 test('the planner’s part is the time of its steps within the whole run', () => {
   expect(watched([1, 2, 3, 4]).outcome(200)).toEqual({
-    ...{ steps: 4, wallPercent: 5 },
-    ...{ medianMs: 2, p99Ms: 4, maxMs: 4 },
+    steps: 4,
+    wallPercent: 5,
+    medianMs: 2,
+    p99Ms: 4,
+    maxMs: 4,
   });
 });
 

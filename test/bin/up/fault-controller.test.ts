@@ -34,7 +34,9 @@ const district = () => {
 };
 
 const opened = (node: string, port: number): JournalLine => ({
-  ...{ t: 1, node, kind: 'fact' },
+  t: 1,
+  node,
+  kind: 'fact',
   event: { type: 'wire.opened', host: '127.0.0.1', port },
 });
 

@@ -8,15 +8,29 @@ export const told = (district: string, atMs = NOW_MS) => ({ district, gateway: '
 
 export const summary = (district: string, more: Partial<Summary> = {}): Summary => ({
   ...told(district),
-  ...{ leader: 'n1', term: 1, commit: 1, nodes: 2, toldMs: 0, present: 2, intersections: 2 },
-  ...{ unserved: [], latched: [], flashing: [], dark: [], preempted: [] },
-  ...{ orders: 0, alarms: [], alarmCount: 0 },
+  leader: 'n1',
+  term: 1,
+  commit: 1,
+  nodes: 2,
+  toldMs: 0,
+  present: 2,
+  intersections: 2,
+  unserved: [],
+  latched: [],
+  flashing: [],
+  dark: [],
+  preempted: [],
+  orders: 0,
+  alarms: [],
+  alarmCount: 0,
   ...more,
 });
 
 export const event = (district: string, id: string, atMs = NOW_MS): CityEvent => ({
   ...told(district, atMs),
-  ...{ id, kind: 'agreed', text: 'something was agreed' },
+  id,
+  kind: 'agreed',
+  text: 'something was agreed',
 });
 
 /** Intersections at these points, in a row of streets. */

@@ -38,7 +38,10 @@ beforeAll(async () => {
   north = await connect({ servers: leaf.url });
   connections.push(north);
   engine = new StreamEngine({
-    ...{ connection: north, district: 'north', keptBytesMax: 10_000_000, tell: () => {} },
+    connection: north,
+    district: 'north',
+    keptBytesMax: 10_000_000,
+    tell: () => {},
   });
 }, 90_000);
 

@@ -22,7 +22,8 @@ const east: DistrictFile = {
 };
 const west: DistrictFile = {
   ...crossroads(1, discoveryPort(25), 'west'),
-  ...{ intersections: [crossroad(2)], borders: borders('east') },
+  intersections: [crossroad(2)],
+  borders: borders('east'),
 };
 
 beforeAll(async () => {

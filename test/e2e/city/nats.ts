@@ -42,7 +42,9 @@ export class NatsServer {
   async start(): Promise<void> {
     this.#process = spawn('nats-server', this.#arguments, { stdio: 'ignore' });
     this.#connection = await connect({
-      ...{ servers: this.url, waitOnFirstConnect: true, reconnectTimeWait: 100 },
+      servers: this.url,
+      waitOnFirstConnect: true,
+      reconnectTimeWait: 100,
       maxReconnectAttempts: -1,
     });
   }

@@ -40,13 +40,18 @@ test.skipIf(!isThere)(
     const withTls = (settings: string, tls: string) => settings.replace(/^leafnodes .*$/m, tls);
     const hub = manualServer(bench, withTls(atCentre, tlsAtCentre), { port, leafPort, changes });
     const leaf = manualServer(bench, withTls(besideNorth, tlsBesideNorth), {
-      ...{ port: northPort, leafPort, changes },
+      port: northPort,
+      leafPort,
+      changes,
     });
     servers.push(hub, leaf);
     await Promise.all([hub.start(), leaf.start()]);
     north = await connect({ servers: leaf.url });
     const engine = new StreamEngine({
-      ...{ connection: north, district: 'north', keptBytesMax: 10_000_000, tell: () => {} },
+      connection: north,
+      district: 'north',
+      keptBytesMax: 10_000_000,
+      tell: () => {},
     });
     const address = ['--nats', `tls://localhost:${port}`];
     const centre = bench.start('centre', ...address, '--nats-ca', own.cert, '--json');

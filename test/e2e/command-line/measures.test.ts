@@ -40,8 +40,12 @@ test('several measures have their names above their tables', async () => {
 test('each row is an object in JSON, with its measure', async () => {
   const { stdout } = await measures('main-street.csv --measure terminations --json');
   expect(JSON.parse(stdout.split('\n')[0] ?? '')).toEqual({
-    ...{ measure: 'terminations', TimeStamp: '2026-05-12T08:00:00', DeviceId: 12 },
-    ...{ Phase: 2, PerformanceMeasure: 'ForceOff', Total: 12 },
+    measure: 'terminations',
+    TimeStamp: '2026-05-12T08:00:00',
+    DeviceId: 12,
+    Phase: 2,
+    PerformanceMeasure: 'ForceOff',
+    Total: 12,
   });
 });
 

@@ -50,8 +50,13 @@ test.skipIf(!isInstalled)('a run under SUMO writes logs that agree with its figu
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-run-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const outcome = await drive({
-    ...{ scenario, district: districtOf(scenario, { control: 'actuated', ...times }) },
-    ...{ sensing: 'loops', seed: 1, endS: 900, teleportS: 300, eventLog: folder },
+    scenario,
+    district: districtOf(scenario, { control: 'actuated', ...times }),
+    sensing: 'loops',
+    seed: 1,
+    endS: 900,
+    teleportS: 300,
+    eventLog: folder,
   });
   const detectors = await readDetectors(join(folder, 'detectors.csv'));
   const log = await survey(join(folder, 'events.csv'), { note: () => {} });

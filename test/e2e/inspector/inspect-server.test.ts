@@ -69,8 +69,10 @@ test('a late viewer receives definitions, last snapshots, all kept messages, and
   await late.until('@xstate.event', ({ event }) => event['k'] === 500);
   const kinds = late.told.map(({ type }) => type);
   expect(kinds.slice(0, 4)).toEqual([
-    ...['@xstate.actor', '@xstate.snapshot'],
-    ...['@xstate.actor', '@xstate.snapshot'],
+    '@xstate.actor',
+    '@xstate.snapshot',
+    '@xstate.actor',
+    '@xstate.snapshot',
   ]);
   const ticks = late.toldOf('@xstate.event').map(({ event }) => event['k']);
   expect(ticks).toEqual(Array.from({ length: 501 }, (_, k) => k));
@@ -148,7 +150,8 @@ describe('a viewer', () => {
     const gap = read.findLastIndex(({ type }) => type === '@xstate.actor');
     expect(gap).toBeGreaterThan(2);
     expect(read.slice(gap, gap + 2).map(({ type }) => type)).toEqual([
-      ...['@xstate.actor', '@xstate.snapshot'],
+      '@xstate.actor',
+      '@xstate.snapshot',
     ]);
     const after = read.slice(gap + 2).map(({ event }) => event.k);
     expect(after).toEqual(after.map((_, k) => count - after.length + 1 + k));

@@ -90,8 +90,15 @@ test.runIf(hasOpenssl('RSMP over TLS'))(
     room.signal('SIGTERM');
     await room.ended();
     const secured = bench.start(
-      ...['rsmp-supervisor', '--port', `${PORT}`, '--cert', own.cert, '--cert-key', own.key],
-      ...['--do', 'command M0007 status=False securityCode=two'],
+      'rsmp-supervisor',
+      '--port',
+      `${PORT}`,
+      '--cert',
+      own.cert,
+      '--cert-key',
+      own.key,
+      '--do',
+      'command M0007 status=False securityCode=two',
     );
     onTestFinished(() => secured.signal('SIGTERM'));
     const deceived = gateway('--ca', stranger.cert, '--allow', 'all', '--codes', codes);

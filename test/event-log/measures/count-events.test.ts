@@ -12,7 +12,10 @@ const counted = (events: readonly LogEvent[], measures: readonly Measure[]) => {
   const rows: string[] = [];
   const gaps: string[] = [];
   const { add, end } = countEvents({
-    ...{ measures, detectors: [], to: at('8:59:59').getTime(), binMs: 15 * 60_000 },
+    measures,
+    detectors: [],
+    to: at('8:59:59').getTime(),
+    binMs: 15 * 60_000,
     give: ({ name }, { DeviceId, TimeStamp, StartTime, Total = '' }) => {
       const time = (TimeStamp ?? StartTime) as Date;
       rows.push(`${name} ${DeviceId} ${time.toISOString().slice(11, 16)} ${Total}`.trim());
@@ -40,9 +43,12 @@ test('rows of intervals with gaps are left out, and their number is told', () =>
   // Cabinets are in order of their numbers.
   expect(rows).toEqual([
     'timeline 9 08:14',
-    ...['actuations 9 08:00 3', 'actuations 9 08:00 3'],
-    ...['actuations 10 08:00 3', 'actuations 10 08:00 3'],
-    ...['actuations 10 08:15 3', 'actuations 10 08:15 3'],
+    'actuations 9 08:00 3',
+    'actuations 9 08:00 3',
+    'actuations 10 08:00 3',
+    'actuations 10 08:00 3',
+    'actuations 10 08:15 3',
+    'actuations 10 08:15 3',
   ]);
   expect(gaps).toEqual(['9: 1 incomplete, 1 complete']);
 });

@@ -35,8 +35,13 @@ test.each([
   expect(rows).toHaveLength(28 * 24);
   expect(rows.filter(({ anomaly }) => anomaly)).toEqual([
     {
-      ...{ TimeStamp: new Date(at), DeviceId: '12', Detector: 5, Total: total },
-      ...{ prediction: 12, resid: total - 12, anomaly: true },
+      TimeStamp: new Date(at),
+      DeviceId: '12',
+      Detector: 5,
+      Total: total,
+      prediction: 12,
+      resid: total - 12,
+      anomaly: true,
     },
   ]);
 });

@@ -202,16 +202,26 @@ test('full_ped counts walks, pushes and different people, and estimates how many
   const counts = { Phase: 4, PedServices: 1 };
   expect(rows).toEqual([
     {
-      ...{ TimeStamp, ...counts, PedActuation: 4, Unique_Actuations: 2 },
+      TimeStamp,
+      ...counts,
+      PedActuation: 4,
+      Unique_Actuations: 2,
       Estimated_Volumes: expect.closeTo((hour * 2) / 3 + quarter, 9),
     },
     {
-      ...{ TimeStamp: next, ...counts, PedActuation: 1, Unique_Actuations: 1 },
+      TimeStamp: next,
+      ...counts,
+      PedActuation: 1,
+      Unique_Actuations: 1,
       Estimated_Volumes: expect.closeTo(0.7167 + 0.0599 + quarter, 9),
     },
     {
-      ...{ TimeStamp: at('8:30'), Phase: 4, PedServices: 0, PedActuation: 0 },
-      ...{ Unique_Actuations: 0, Estimated_Volumes: quarter },
+      TimeStamp: at('8:30'),
+      Phase: 4,
+      PedServices: 0,
+      PedActuation: 0,
+      Unique_Actuations: 0,
+      Estimated_Volumes: quarter,
     },
   ]);
 });

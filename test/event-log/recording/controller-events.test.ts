@@ -9,13 +9,16 @@ import { sharedCrossing } from '../../cabinet/crossing.ts';
 
 const times = { minGreenS: 6, maxGreenS: 30, amberS: 3, redClearanceS: 1 };
 const x1: Intersection = {
-  ...{ id: 'x1', node: 'n1', position: [0, 0] },
+  id: 'x1',
+  node: 'n1',
+  position: [0, 0],
   groups: [
     { id: 'NS', kind: 'vehicle', ...times },
     { id: 'EW', kind: 'vehicle', ...times },
     { id: 'walk', kind: 'pedestrian', ...times },
   ],
-  ...{ conflicts: [['NS', 'EW']], yields: [] },
+  conflicts: [['NS', 'EW']],
+  yields: [],
   stages: [
     { id: 'ns', green: ['NS', 'walk'] },
     { id: 'ew', green: ['EW'] },
@@ -37,10 +40,12 @@ const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1' } = {
 };
 
 const plan: Plan = {
-  ...{ id: 'day.t3.1', cycleS: 300 },
+  id: 'day.t3.1',
+  cycleS: 300,
   intersections: [
     {
-      ...{ id: 'x1', offsetS: 12.4 },
+      id: 'x1',
+      offsetS: 12.4,
       splits: [
         { stage: 'ns', splitS: 180 },
         { stage: 'ew', splitS: 120 },
@@ -55,10 +60,17 @@ const green = (group: string): Fact => ({
 });
 const red = green('nobody');
 const changed = (rest: Partial<Extract<Fact, { type: 'phases.changed' }>>): Fact => ({
-  ...{ type: 'phases.changed', stage: 'ns', mode: 'actuated', greenS: 5, ...rest },
+  type: 'phases.changed',
+  stage: 'ns',
+  mode: 'actuated',
+  greenS: 5,
+  ...rest,
 });
 const committed = (command: Extract<Fact, { type: 'replica.committed' }>['command']): Fact => ({
-  ...{ type: 'replica.committed', index: 1, term: 1, command },
+  type: 'replica.committed',
+  index: 1,
+  term: 1,
+  command,
 });
 
 test('the reason why a green ended has the time of its end', () => {
@@ -85,8 +97,14 @@ test('a plan is told with its cycle, offset and splits when it is followed, and 
     [80, changed({ mode: 'free' })],
   ];
   expect(eventsOf(steps)).toEqual([
-    ...['5 131:1', '5 132:255', '5 156:45', '5 133:12', '5 136:180', '5 135:120', '5 134:180'],
-    ...['80 131:254'],
+    '5 131:1',
+    '5 132:255',
+    '5 156:45',
+    '5 133:12',
+    '5 136:180',
+    '5 135:120',
+    '5 134:180',
+    '80 131:254',
   ]);
 });
 
@@ -101,8 +119,13 @@ test('a preemption has its call, its service and its end', () => {
     [40, changed({})],
   ];
   expect(eventsOf(steps)).toEqual([
-    ...['10 102:2', '12 6:1', '12 105:2', '16 107:2'],
-    ...['30 104:2', '40 111:2', '40 131:254'],
+    '10 102:2',
+    '12 6:1',
+    '12 105:2',
+    '16 107:2',
+    '30 104:2',
+    '40 111:2',
+    '40 131:254',
   ]);
 });
 
@@ -119,8 +142,14 @@ test('a call that a node learns of together with its end was none', () => {
 
 test('vehicles call while they wait, and people when they push the button', () => {
   const waiting = (...groups: string[]): Fact => ({
-    ...{ type: 'arrivals.expected', sensing: 'loops', stepS: 1, flows: [], inside: 0 },
-    ...{ stuck: [], barred: [], overdue: [] },
+    type: 'arrivals.expected',
+    sensing: 'loops',
+    stepS: 1,
+    flows: [],
+    inside: 0,
+    stuck: [],
+    barred: [],
+    overdue: [],
     lanes: groups.map((group) => ({
       lane: group,
       vehicles: [{ groups: [group], etaS: 0, waitedS: 1 }],
@@ -138,8 +167,15 @@ test('vehicles call while they wait, and people when they push the button', () =
 
 test('only edges that a sensor reports are events of its detector', () => {
   const loop = (place: 'stopLine' | 'advance') => ({
-    ...{ kind: 'loop' as const, loop: `${place} 1`, place, distanceM: 2, lanes: ['n'] },
-    ...{ groups: ['NS'], passed: 1, occupancy: 0.4, gapS: 0 },
+    kind: 'loop' as const,
+    loop: `${place} 1`,
+    place,
+    distanceM: 2,
+    lanes: ['n'],
+    groups: ['NS'],
+    passed: 1,
+    occupancy: 0.4,
+    gapS: 0,
   });
   const read = { type: 'sensors.read' as const, sensing: 'loops' as const, stepS: 1 };
   const readings = [loop('stopLine'), loop('advance')];

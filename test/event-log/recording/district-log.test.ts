@@ -67,7 +67,8 @@ const run = async () => {
   const model = new QueueModel({ intersections, links, plans, chance, startMs: 0 });
   const sensors = new QueueSensors(model, 'loops');
   const city = createCity({
-    ...{ seed: SEED, district },
+    seed: SEED,
+    district,
     journal: (line) => {
       logged.push(...journal.read(line));
       if (line.kind !== 'lamps') return;
@@ -137,7 +138,10 @@ test('the log has each green of the lamps, to a tenth of a second', () => {
     ({ device, code }) => device === DEVICE && (code === GREEN || code === GREEN_END),
   );
   const expected = vehicles.map(({ atMs, group, isGreen: is }) => ({
-    ...{ at: atMs, device: DEVICE, code: is ? GREEN : GREEN_END, parameter: phaseOf(group) },
+    at: atMs,
+    device: DEVICE,
+    code: is ? GREEN : GREEN_END,
+    parameter: phaseOf(group),
   }));
   expect(told.length).toBeGreaterThan(40);
   expect(told.length).toBe(expected.length);
@@ -161,7 +165,9 @@ test('the longest red of the timeline is that of the lamps', () => {
   const greens = rowsOf(timeline)
     .filter(({ EventClass }) => EventClass === 'Green')
     .map(({ StartTime, EndTime, EventValue }) => ({
-      ...{ group: Number(EventValue), fromMs: Number(StartTime), toMs: Number(EndTime) },
+      group: Number(EventValue),
+      fromMs: Number(StartTime),
+      toMs: Number(EndTime),
     }))
     .sort((one, other) => one.fromMs - other.fromMs);
   const lit = changes.flatMap(({ atMs, group, isGreen: is }, k) => {
@@ -202,6 +208,8 @@ test('arrivals on green are those of the vehicles that drove there', () => {
 
 const detectorsOf = (): Detector[] =>
   [...served].map(([lane, group]) => ({
-    ...{ device: DEVICE, purpose: 'Advance', phase: phaseOf(group) },
+    device: DEVICE,
+    purpose: 'Advance',
+    phase: phaseOf(group),
     channel: numbers()?.advances.get(lane) ?? 0,
   }));

@@ -5,7 +5,12 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 
 const group = (id: string, kind: Group['kind']): Group => ({
-  ...{ id, kind, minGreenS: 5, maxGreenS: 30, amberS: 3, redClearanceS: 2 },
+  id,
+  kind,
+  minGreenS: 5,
+  maxGreenS: 30,
+  amberS: 3,
+  redClearanceS: 2,
 });
 const groups = [group('NS', 'vehicle'), group('walk', 'pedestrian')];
 const numbers = {

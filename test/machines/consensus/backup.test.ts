@@ -32,7 +32,10 @@ import {
 const timing = lan();
 const appended = (index: number, term: number, matched: number, commit = 0) => ({
   type: 'replica.appended',
-  ...{ index, term, matched, commit },
+  index,
+  term,
+  matched,
+  commit,
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
 /** a leads term 1, and its three entries are on b's disk. */

@@ -18,15 +18,19 @@ export const third: Timing = { ...lan(), beatMs: 280 };
 
 export const prepare = (to = second, from = first): Command => ({
   kind: 'contract.prepare',
-  ...{ from, to },
+  from,
+  to,
 });
 export const ready = (node: string, to = second, store = `s${node}`): Command => ({
   kind: 'contract.ready',
-  ...{ next: digestOf(to), node, store },
+  next: digestOf(to),
+  node,
+  store,
 });
 export const switching = (to = second, ...absent: string[]): Command => ({
   kind: 'contract.switch',
-  ...{ next: digestOf(to), absent },
+  next: digestOf(to),
+  absent,
 });
 export const withdraw = (to = second): Command => ({
   kind: 'contract.withdraw',

@@ -10,34 +10,51 @@ import { elected, lost } from './log-words.ts';
 type Said = Step<typeof contractMachine>;
 const { retryMs, settleMs } = first;
 const input = {
-  ...{ id: 'b', store: 'sb', timing: first, filed: first },
-  ...{ isObserver: false, agreed: null },
+  id: 'b',
+  store: 'sb',
+  timing: first,
+  filed: first,
+  isObserver: false,
+  agreed: null,
 };
 const formed = { type: 'genesis.formed' as const, group: 'g' };
 const restored = (...commands: Command[]) => ({
   type: 'replica.restored' as const,
-  ...{ index: 3, term: 1, state: agreed(...commands) },
+  index: 3,
+  term: 1,
+  state: agreed(...commands),
 });
 const committed = (command: Command): Said => ({
   type: 'replica.committed',
-  ...{ index: 4, term: 1, command },
+  index: 4,
+  term: 1,
+  command,
 });
 const written = (ticket: number): Said => ({
   type: 'storage.written',
-  ...{ owner: 'contract', ticket },
+  owner: 'contract',
+  ticket,
 });
 const joined = (peer: string): Said => ({
   type: 'membership.joined',
-  ...{ peer, peerIncarnation: 1, store: `s${peer}`, host: 'h', port: 1 },
+  peer,
+  peerIncarnation: 1,
+  store: `s${peer}`,
+  host: 'h',
+  port: 1,
 });
 const left = (peer: string): Said => ({
   type: 'membership.left',
-  ...{ peer, how: 'failed', reason: '' },
+  peer,
+  how: 'failed',
+  reason: '',
 });
 const asks = (command: Command) => ({ type: 'replica.request', owner: 'contract', command });
 const writes = (ticket: number) => ({
   type: 'storage.write',
-  ...{ owner: 'contract', ticket, puts: [{ key: 'contract', value: { group: 'g' } }] },
+  owner: 'contract',
+  ticket,
+  puts: [{ key: 'contract', value: { group: 'g' } }],
 });
 const told = (rest: object) => ({ type: 'contract.changed', ...rest });
 

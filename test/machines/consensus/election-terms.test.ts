@@ -172,8 +172,10 @@ test('new delays apply as soon as the contract has changed', () => {
     const play = leaderless();
     const placeSpacingMs = timing.placeSpacingMs * times;
     play.hear({
-      ...{ type: 'contract.changed', timing: { ...timing, placeSpacingMs } },
-      ...{ former: [], changes: [] },
+      type: 'contract.changed',
+      timing: { ...timing, placeSpacingMs },
+      former: [],
+      changes: [],
     });
     // It follows and then loses a leader, so that its turn is counted anew.
     takeAll(play, [beat('c', 2, 'c'), beat('c', 2)]);

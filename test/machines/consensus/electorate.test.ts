@@ -193,16 +193,24 @@ describe('the next change', () => {
 describe('the electorate machine', () => {
   const joined = (peer: string) => ({
     type: 'membership.joined' as const,
-    ...{ peer, peerIncarnation: 1, store: `s${peer}`, host: 'h', port: 1 },
+    peer,
+    peerIncarnation: 1,
+    store: `s${peer}`,
+    host: 'h',
+    port: 1,
   });
   const left = (peer: string, how: 'goodbye' | 'failed' | 'restarted') => ({
     type: 'membership.left' as const,
-    ...{ peer, how, reason: '' },
+    peer,
+    how,
+    reason: '',
   });
   const configured = { type: 'replica.configured' as const, voters: [voter('a')], index: 0 };
   const admitted = (node: string) => ({
     type: 'replica.committed' as const,
-    ...{ index: 1, term: 1, command: admitting(node) },
+    index: 1,
+    term: 1,
+    command: admitting(node),
   });
   const steps = [configured, ...['a', 'b', 'c'].map(admitted), joined('b'), joined('c')];
   const requests = (play: Play<typeof electorateMachine>, ms: number) =>

@@ -31,13 +31,17 @@ describe('a leader of a district whose contract was changed', () => {
   const prepared = { kind: 'contract.prepare' as const, from: longer, to: timing };
   const learned = (command: Command) => ({
     type: 'replica.committed' as const,
-    ...{ index: 6, term: 2, command },
+    index: 6,
+    term: 2,
+    command,
   });
   const contract = { version: 2, timing, former: [], longest: longer };
   const snapshot = { voters, members: [], contract };
   const changed = (to: Timing) => ({
     type: 'contract.changed' as const,
-    ...{ timing: to, former: [], changes: [] },
+    timing: to,
+    former: [],
+    changes: [],
   });
   const office: readonly LeaseStep[] = [advanced(3), elected('b', 3)];
 

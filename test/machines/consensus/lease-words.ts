@@ -28,7 +28,9 @@ export const elected = (leader: string, term: number) => ({
 export const lost = (term: number) => ({ type: 'election.lost' as const, term, reason: '' });
 export const committed = (index: number, term: number) => ({
   type: 'replica.committed' as const,
-  ...{ index, term, command: { kind: 'term.open' as const, leader: 'b' } },
+  index,
+  term,
+  command: { kind: 'term.open' as const, leader: 'b' },
 });
 export const ask = (ticket = 1) => ({ type: 'lease.ask' as const, owner: 'test', ticket });
 export const renew = (from: string, term: number, round = 1) =>
@@ -39,11 +41,17 @@ export const stopping = { type: 'node.stopping' as const };
 
 export const read = (index: number, ticket = 1) => ({
   type: 'lease.answered',
-  ...{ owner: 'test', ticket, index, problems: [], transient: false },
+  owner: 'test',
+  ticket,
+  index,
+  problems: [],
+  transient: false,
 });
 export const refused = (problem: string | RegExp, ticket = 1) => ({
   type: 'lease.answered',
-  ...{ owner: 'test', ticket, transient: true },
+  owner: 'test',
+  ticket,
+  transient: true,
   problems: [typeof problem === 'string' ? problem : expect.stringMatching(problem)],
 });
 export const renewed = (term: number, round: number) =>

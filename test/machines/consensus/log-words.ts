@@ -52,7 +52,11 @@ export const prepare = (
 ) =>
   heard(from, {
     type: 'replica.prepare' as const,
-    ...{ term, prevTerm, prevIndex, entries: [...entries], commit },
+    term,
+    prevTerm,
+    prevIndex,
+    entries: [...entries],
+    commit,
   });
 export const ack = (from: string, term: number, index: number, store = `s${from}`) =>
   heard(from, { type: 'replica.ack' as const, term, store, index });
@@ -67,7 +71,11 @@ export const beat = (
 ) =>
   heard(from, {
     type: 'detector.beat' as const,
-    ...{ term, leader, store: `s${from}`, index, commit },
+    term,
+    leader,
+    store: `s${from}`,
+    index,
+    commit,
   });
 export const request = (command: Command, ticket = 1) => ({
   type: 'replica.request' as const,

@@ -138,8 +138,12 @@ describe('a primary', () => {
         type: 'replica.propose',
         ticket: 7,
         command: {
-          ...{ kind: 'timescale.open', term: 0, startMs: 0 },
-          ...{ clockBoundMs: 200, horizonMs: 45_000, driftPpm: 1000 },
+          kind: 'timescale.open',
+          term: 0,
+          startMs: 0,
+          clockBoundMs: 200,
+          horizonMs: 45_000,
+          driftPpm: 1000,
         },
       }),
       says: [
@@ -353,9 +357,11 @@ describe('a change of voters', () => {
       given: [
         ...OPEN,
         request(admitting('c', 'anew')),
-        ...[written(2), ack('a', 1, 2)],
+        written(2),
+        ack('a', 1, 2),
         request(changing([...voters, voter('c', 'anew')])),
-        ...[written(3), ack('c', 1, 3, 'anew')],
+        written(3),
+        ack('c', 1, 3, 'anew'),
       ],
       when: ack('a', 1, 3),
       says: [AGREED, appended, committed(3, 1), COMMIT_TOLD],

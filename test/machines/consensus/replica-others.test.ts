@@ -32,8 +32,10 @@ import {
 const timing = lan();
 const { retryMs } = timing;
 const contract = (rest: Partial<typeof timing>) => ({
-  ...{ type: 'contract.changed' as const, timing: { ...timing, ...rest } },
-  ...{ former: [], changes: [] },
+  type: 'contract.changed' as const,
+  timing: { ...timing, ...rest },
+  former: [],
+  changes: [],
 });
 /** A write of another machine, which counts its own tickets. */
 const othersWritten = { type: 'storage.written' as const, owner: 'election', ticket: 9 };
@@ -41,13 +43,20 @@ const stopping = { type: 'node.stopping' as const };
 const text = JSON.stringify({ voters, members: [] });
 const whole = (from: string, term: number, index = 300) =>
   chunk(from, {
-    ...{ term, index, indexTerm: 1, offset: 0, total: text.length },
+    term,
+    index,
+    indexTerm: 1,
+    offset: 0,
+    total: text.length,
     data: text,
   });
 const answer = (ticket: number) =>
   heard('a', {
     type: 'replica.answer' as const,
-    ...{ ticket, index: 7, problems: [], transient: false },
+    ticket,
+    index: 7,
+    problems: [],
+    transient: false,
   });
 const proposes = (ticket: number) => sends('a', { type: 'replica.propose', ticket });
 

@@ -25,7 +25,10 @@ import {
 const timing = lan();
 const appended = (index: number, term: number, matched: number, commit = 0) => ({
   type: 'replica.appended',
-  ...{ index, term, matched, commit },
+  index,
+  term,
+  matched,
+  commit,
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
 /** a leads term 1, and its three entries are on b's disk. */
@@ -37,7 +40,11 @@ describe('a node that joins', () => {
   const half = Math.floor(text.length / 2);
   const part = (from: number, until: number, index = 300) =>
     chunk('a', {
-      ...{ term: 1, index, indexTerm: 1, offset: from, total: text.length },
+      term: 1,
+      index,
+      indexTerm: 1,
+      offset: from,
+      total: text.length,
       data: text.slice(from, until),
     });
   const fetches = (index: number, offset: number) =>
@@ -109,7 +116,11 @@ describe('a node that joins', () => {
       proves: 'refuses an invalid snapshot, and asks again',
       given: [
         chunk('a', {
-          ...{ term: 1, index: 3, indexTerm: 1, offset: 0, total: 2 },
+          term: 1,
+          index: 3,
+          indexTerm: 1,
+          offset: 0,
+          total: 2,
           data: '{}',
         }),
       ],
@@ -192,7 +203,10 @@ describe('a restart', () => {
 
 test('without a cluster a node has no log', () => {
   const play = new Play(replicaMachine, {
-    ...{ id: 'b', store: 'sb', timing, stored: { base: null, first: 1, entries: [] } },
+    id: 'b',
+    store: 'sb',
+    timing,
+    stored: { base: null, first: 1, entries: [] },
   });
   expect(takeAll(play, [elected('a', 1), prepare('a', 1, [0, 0], [one])])).toEqual([]);
   expect(play.value).toBe('alone');

@@ -14,14 +14,23 @@ import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection, anyMembers } from '../any-intersection.ts';
 
 const group = (id: string, lanes: readonly string[], rest: Partial<Group> = {}): Group => ({
-  ...{ id, kind: 'vehicle', minGreenS: 5, maxGreenS: 50, amberS: 3, redClearanceS: 2 },
+  id,
+  kind: 'vehicle',
+  minGreenS: 5,
+  maxGreenS: 50,
+  amberS: 3,
+  redClearanceS: 2,
   movements: lanes.map((from, link) => ({ link, from, to: 'away' })),
   ...rest,
 });
 
 /** Two streets that cross: `a` on two lanes, `b` on one. */
 const crossing: Intersection = {
-  ...{ id: 'x', node: 'n', position: [0, 0], conflicts: [['a', 'b']], yields: [] },
+  id: 'x',
+  node: 'n',
+  position: [0, 0],
+  conflicts: [['a', 'b']],
+  yields: [],
   groups: [group('a', ['a1', 'a2']), group('b', ['b1'])],
   stages: [
     { id: 'A', green: ['a'] },
@@ -207,10 +216,12 @@ describe('the expected delay of a plan', () => {
     members: [{ node: 'n', store: 's', intersection: crossing, links: [] }],
   };
   const planOf = (splitS: number, cycleS = 60) => ({
-    ...{ id: 'p', cycleS },
+    id: 'p',
+    cycleS,
     intersections: [
       {
-        ...{ id: 'x', offsetS: 0 },
+        id: 'x',
+        offsetS: 0,
         splits: [
           { stage: 'A', splitS },
           { stage: 'B', splitS: cycleS - splitS },

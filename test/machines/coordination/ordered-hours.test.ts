@@ -13,7 +13,9 @@ import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const NAMES = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 const plan = (id: string, hours?: FiledPlan['hours']): FiledPlan => ({
-  ...{ id, cycleS: 60, intersections: [] },
+  id,
+  cycleS: 60,
+  intersections: [],
   ...(hours && { hours }),
 });
 const filed = [
@@ -84,7 +86,9 @@ test('the leader follows it, and the district file again afterwards', () => {
   const choice = { state, term: 1, count: 1, minute: null, reports: [], absences: [] };
   const computed = nextPlan({ ...choice, filed: [] });
   const slow: FiledPlan = {
-    ...{ id: 'slow', cycleS: computed.cycleS + 10, hours: { from: '03:00', to: '04:00' } },
+    id: 'slow',
+    cycleS: computed.cycleS + 10,
+    hours: { from: '03:00', to: '04:00' },
     intersections: computed.intersections.map(({ splits: [first, ...rest], ...one }) => ({
       ...one,
       splits: first ? [{ ...first, splitS: first.splitS + 10 }, ...rest] : rest,

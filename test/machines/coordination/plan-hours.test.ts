@@ -25,17 +25,26 @@ const MINUTE_MS = 60_000;
 const DAY = 1440;
 
 const member: Member = {
-  ...{ node: 'n1', store: 's1', links: [] },
+  node: 'n1',
+  store: 's1',
+  links: [],
   intersection: { ...crossroads, id: 'x1', node: 'n1' },
 };
 const state: State = { voters: [], members: [member] };
 const computed = nextPlan({
-  ...{ filed: [], state, term: 1, count: 1, minute: null, reports: [], absences: [] },
+  filed: [],
+  state,
+  term: 1,
+  count: 1,
+  minute: null,
+  reports: [],
+  absences: [],
 });
 
 /** The computed plan with a cycle that is longer by `moreS`. */
 const longer = (id: string, moreS: number): Plan => ({
-  ...{ id, cycleS: computed.cycleS + moreS },
+  id,
+  cycleS: computed.cycleS + moreS,
   intersections: computed.intersections.map(({ splits: [first, ...rest], ...one }) => ({
     ...one,
     splits: first ? [{ ...first, splitS: first.splitS + moreS }, ...rest] : rest,

@@ -16,14 +16,21 @@ const timing = lan();
 const MINUTE = 60_000;
 
 const member = (k: number): Member => ({
-  ...{ node: `n${k}`, store: `s${k}`, links: [] },
+  node: `n${k}`,
+  store: `s${k}`,
+  links: [],
   intersection: { ...crossroads, id: `x${k}`, node: `n${k}` },
 });
 const members = [member(1), member(2)];
 const planOf = (id: string, term = 1): Plan => ({
   ...nextPlan({
-    ...{ filed: [], state: { voters: [], members }, term, count: 1 },
-    ...{ minute: null, reports: [], absences: [] },
+    filed: [],
+    state: { voters: [], members },
+    term,
+    count: 1,
+    minute: null,
+    reports: [],
+    absences: [],
   }),
   id,
 });
@@ -32,7 +39,9 @@ const hourly = (id: string, from: string, to: string): FiledPlan => {
   // Each has a cycle of its own, so that they can be told apart.
   const moreS = id.length;
   return {
-    ...{ id, cycleS: cycleS + moreS, hours: { from, to } },
+    id,
+    cycleS: cycleS + moreS,
+    hours: { from, to },
     intersections: intersections.map(({ splits, ...one }) => ({
       ...one,
       splits: splits.map((split, k) =>
@@ -203,7 +212,9 @@ describe('a plan with hours', () => {
     expect(asked).toEqual([{ type: 'clock.ask' }]);
     play.hear({ type: 'clock.told', minute: at(8) });
     const said = play.hear({
-      ...{ type: 'replica.committed', index: 2, term: 2 },
+      type: 'replica.committed',
+      index: 2,
+      term: 2,
       command: { kind: 'term.open', leader: 'n1' },
     });
     expect(plansIn(said)).toMatchObject([{ id: 'morning.t2.1', cycleS: morning.cycleS }]);

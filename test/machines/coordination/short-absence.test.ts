@@ -14,9 +14,13 @@ const MINUTE = 60_000;
 
 /** The third intersection needs the longest cycle, so that the others' depends on it. */
 const member = (k: number): Member => ({
-  ...{ node: `n${k}`, store: `s${k}`, links: [] },
+  node: `n${k}`,
+  store: `s${k}`,
+  links: [],
   intersection: {
-    ...{ ...crossroads, id: `x${k}`, node: `n${k}` },
+    ...crossroads,
+    id: `x${k}`,
+    node: `n${k}`,
     groups: crossroads.groups.map((group) => ({ ...group, minGreenS: 10 * k, maxGreenS: 60 })),
   },
 });
@@ -58,7 +62,9 @@ const district = (inForce: Plan, ...filed: FiledPlan[]) => {
     while (play.nowMs < untilMs) take(play.pass(timing.retryMs / 2));
   };
   play.hear({
-    ...{ type: 'replica.restored', index, term },
+    type: 'replica.restored',
+    index,
+    term,
     state: { voters: [], members, plan: inForce },
   });
   return { adopted, commit, elect, pass };
@@ -158,7 +164,8 @@ describe('an intersection that is taken out', () => {
 
 test('a leader whose district file has another plan adopts it when everybody is there', () => {
   const { adopted, commit, elect, pass } = district(plan, {
-    ...{ ...plan, id: 'new' },
+    ...plan,
+    id: 'new',
     intersections: plan.intersections.map((one) => ({ ...one, offsetS: 7 })),
   });
   elect('n3');

@@ -62,7 +62,11 @@ test('the turn shows amber and red, and the oncoming street waits until it is cl
   const { timelines } = sequenceOf(leading(), { now, next });
   const story = (id: string) => timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
   expect(story('left')?.slice(0, 5)).toEqual([
-    ...['green 10000', 'amber 13000', 'red 14000', 'greenPermissive 24000', 'amber 27000'],
+    'green 10000',
+    'amber 13000',
+    'red 14000',
+    'greenPermissive 24000',
+    'amber 27000',
   ]);
   expect(story('oncoming')?.slice(0, 2)).toEqual(['red 14000', 'green 24000']);
   expect(story('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
@@ -137,8 +141,12 @@ describe('a plan made before this rule', () => {
       { fromMs: 0, toMs: 37e3 },
     );
     expect(strip.map(({ lamp, toMs }) => `${lamp} ${toMs}`)).toEqual([
-      ...['green 15000', 'amber 18000', 'red 19000', 'greenPermissive 24000'],
-      ...['amber 27000', 'red 37000'],
+      'green 15000',
+      'amber 18000',
+      'red 19000',
+      'greenPermissive 24000',
+      'amber 27000',
+      'red 37000',
     ]);
     const turns = stageWindows(leading(), plan.intersections[0]?.splits ?? []);
     expect(greenWindows(turns, 'left', 37)).toEqual([

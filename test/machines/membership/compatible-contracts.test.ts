@@ -13,7 +13,10 @@ const digest = (timing: Timing) => contractDigest(ofTiming(timing));
 type Rest = Partial<Only<Message, 'membership.announce'>>;
 
 const digests = (rest: Partial<Digests> = {}): Digests => ({
-  ...{ contract: 'one', filed: 'one', former: [], next: null },
+  contract: 'one',
+  filed: 'one',
+  former: [],
+  next: null,
   ...rest,
 });
 
@@ -51,11 +54,17 @@ describe('a contract is compatible', () => {
 
 describe('a member', () => {
   const agreed: ContractState = {
-    ...{ version: 2, timing: second, former: [first], longest: first },
+    version: 2,
+    timing: second,
+    former: [first],
+    longest: first,
   };
   const changed = (timing: Timing, former: Timing[], next?: Timing) => ({
     type: 'contract.changed' as const,
-    ...{ timing, former, changes: [], ...(next && { next }) },
+    timing,
+    former,
+    changes: [],
+    ...(next && { next }),
   });
   const from = (play: ReturnType<typeof memberOf>, rest: Rest) =>
     play.hear({ ...heard('n2', announce(2, rest)), group: 'g' });

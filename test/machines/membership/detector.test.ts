@@ -150,7 +150,8 @@ describe('another contract', () => {
   const changed = (heartbeatMs: number, everyMs = beatMs) => ({
     type: 'contract.changed' as const,
     timing: { ...timing, heartbeatTimeoutMs: heartbeatMs, beatMs: everyMs },
-    ...{ former: [timing], changes: [] },
+    former: [timing],
+    changes: [],
   });
 
   test.each([2_000, 6_000])(

@@ -19,19 +19,28 @@ const input: EnrolmentInput = {
 const me: Member = { node: 'n1', store: 's1', intersection: crossroad(1), links: [] };
 const commits = (member: Member) => ({
   type: 'replica.committed' as const,
-  ...{ index: 1, term: 1, command: { kind: 'district.admit' as const, ...member } },
+  index: 1,
+  term: 1,
+  command: { kind: 'district.admit' as const, ...member },
 });
 const dismissed = (node: string) => ({
   type: 'replica.committed' as const,
-  ...{ index: 2, term: 1, command: { kind: 'district.dismiss' as const, node } },
+  index: 2,
+  term: 1,
+  command: { kind: 'district.dismiss' as const, node },
 });
 const restored = (...members: Member[]) => ({
   type: 'replica.restored' as const,
-  ...{ index: 1, term: 1, state: { voters: [], members } },
+  index: 1,
+  term: 1,
+  state: { voters: [], members },
 });
 const answered = (problems: string[], transient = false, owner = 'enrolment') => ({
   type: 'replica.answered' as const,
-  ...{ owner, ticket: 1, problems, transient },
+  owner,
+  ticket: 1,
+  problems,
+  transient,
 });
 const asks = {
   type: 'replica.request',

@@ -28,7 +28,12 @@ export const written = (ticket: number) => ({
 });
 export const sighted = (peer: string, group = '', phase = 'member') => ({
   type: 'membership.sighted' as const,
-  ...{ peer, store: `s${peer}`, group, phase, host: 'h', port: 1 },
+  peer,
+  store: `s${peer}`,
+  group,
+  phase,
+  host: 'h',
+  port: 1,
 });
 export const ballot = (round: number, node: string, store = `s${node}`): Ballot => ({
   round,
@@ -51,7 +56,10 @@ export const prepare = (of: Ballot) =>
 export const promise = (from: string, of: Ballot, accepted?: Proposal, store = `s${from}`) =>
   heard(from, {
     type: 'genesis.promise',
-    ...{ district, store, ballot: of, ...(accepted && { accepted }) },
+    district,
+    store,
+    ballot: of,
+    ...(accepted && { accepted }),
   });
 export const propose = (of: Proposal) =>
   heard(of.ballot.node, { type: 'genesis.propose', district, ...of });

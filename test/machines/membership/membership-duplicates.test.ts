@@ -114,7 +114,9 @@ describe('another node with the same id', () => {
       passWithPeer(play, ledMs);
       const challenge = {
         type: 'membership.challenge',
-        ...{ district: 'town', store: 's1', reply: address(9) },
+        district: 'town',
+        store: 's1',
+        reply: address(9),
         ...(presentMs !== undefined && { presentMs }),
       } as const;
       const said = play.hear(heard('n1', challenge, 7));
@@ -135,7 +137,10 @@ describe('another node with the same id', () => {
     play.hear(silence);
     const challenge = {
       type: 'membership.challenge',
-      ...{ district: 'town', store: 's1', reply: address(9), presentMs: HOUR_MS },
+      district: 'town',
+      store: 's1',
+      reply: address(9),
+      presentMs: HOUR_MS,
     } as const;
     expect(only(play.hear(heard('n1', challenge, 7)), 'membership.duplicate')).toEqual([
       {

@@ -24,7 +24,12 @@ const elected = (leader: string) => ({ type: 'election.elected' as const, leader
 const lost = { type: 'election.lost' as const, term: 1, reason: 'silent' };
 const sighted = (group: string, leader: string | null = 'z') => ({
   type: 'membership.sighted' as const,
-  ...{ peer: 'y', store: 'sy', group, phase: 'member', host: 'h', port: 1 },
+  peer: 'y',
+  store: 'sy',
+  group,
+  phase: 'member',
+  host: 'h',
+  port: 1,
   ...(leader !== null && { leader }),
 });
 const welcome = (group: string) => ({

@@ -9,7 +9,10 @@ const HOUR_MS = 3_600_000;
 const NOON_MS = 1_800_000_000_000;
 
 const order = (kind: Order['order'], hours: number): Order => ({
-  ...{ intersection: crossroads.id, order: kind, of: 'x', on: true },
+  intersection: crossroads.id,
+  order: kind,
+  of: 'x',
+  on: true,
   untilMs: NOON_MS + hours * HOUR_MS,
 });
 

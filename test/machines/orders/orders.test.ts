@@ -12,8 +12,11 @@ import { crossroads } from '../signal-control/two-stage-intersection.ts';
 const NOON_MS = 1_800_000_000_000;
 const place = crossroads.id;
 const admit: Command = {
-  ...{ kind: 'district.admit', node: crossroads.node ?? '', store: 's' },
-  ...{ intersection: crossroads, links: [] },
+  kind: 'district.admit',
+  node: crossroads.node ?? '',
+  store: 's',
+  intersection: crossroads,
+  links: [],
 };
 const flash: Command = { kind: 'order.give', intersection: place, order: 'flash' };
 const until = (untilMs: number): Command => ({ ...flash, untilMs });
@@ -46,7 +49,10 @@ const begin = (stored = none as ReturnType<typeof storedOrders>) => {
   };
   const first = answered(play.hear({ type: 'membership.settled' }));
   return {
-    ...{ play, committed, pass, first },
+    play,
+    committed,
+    pass,
+    first,
     correct: (byMs: number) => {
       wallMs += byMs;
     },
@@ -104,7 +110,9 @@ describe('an order', () => {
 describe('the replicated state', () => {
   const kinds = ({ orders = [] }: State) => orders.map(({ order, of }) => [order, of].join(' '));
   const give = (order: Order['order'], rest: Partial<Order> = {}): Command => ({
-    ...{ kind: 'order.give', intersection: place, order },
+    kind: 'order.give',
+    intersection: place,
+    order,
     ...rest,
   });
   const force = (of: string) => give('sensor', { of, on: true, untilMs: 1 });

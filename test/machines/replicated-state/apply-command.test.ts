@@ -153,7 +153,11 @@ describe('voters', () => {
 
 describe('preemptions', () => {
   const call = (id: string, rest: object = {}): Command => ({
-    ...{ kind: 'preempt.call', id, intersection: 'x1', group: 'NS', forS: 60 },
+    kind: 'preempt.call',
+    id,
+    intersection: 'x1',
+    group: 'NS',
+    forS: 60,
     ...rest,
   });
   const clear = (id: string): Command => ({ kind: 'preempt.clear', id });

@@ -10,16 +10,27 @@ const nodes = ['n1', 'n2'];
 
 const flash: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
 const ready = (node: string, incarnation = 1): Command => ({
-  ...{ kind: 'order.ready', intersection: 'x', node, incarnation },
+  kind: 'order.ready',
+  intersection: 'x',
+  node,
+  incarnation,
 });
 const green = (fromMs: number, untilMs: number): Command => ({
-  ...{ kind: 'right.grant', intersection: 'x', term: 1, nowMs: 1_000 },
+  kind: 'right.grant',
+  intersection: 'x',
+  term: 1,
+  nowMs: 1_000,
   present: nodes.map((node) => ({ node, sinceMs: 1_000 })),
   last: { stage: 'A', fromMs, greenUntilMs: untilMs, plannedMs: untilMs },
   grants: [{ group: 'a', permissive: false, fromMs, untilMs }],
 });
 const rest = (fromMs: number, untilMs: number, sinceMs = 1_000): Command => ({
-  ...{ kind: 'right.rest', intersection: 'x', term: 1, nowMs: 1_000, fromMs, untilMs },
+  kind: 'right.rest',
+  intersection: 'x',
+  term: 1,
+  nowMs: 1_000,
+  fromMs,
+  untilMs,
   present: nodes.map((node, k) => ({ node, sinceMs: k === 0 ? 1_000 : sinceMs })),
 });
 
@@ -29,8 +40,12 @@ const base: readonly Command[] = [
   }),
   ...nodes.map((node): Command => ({ kind: 'right.enter', node, incarnation: 1 })),
   {
-    ...{ kind: 'timescale.open', term: 1, startMs: 0, clockBoundMs: BOUND_MS },
-    ...{ horizonMs: HORIZON_MS, driftPpm: 0 },
+    kind: 'timescale.open',
+    term: 1,
+    startMs: 0,
+    clockBoundMs: BOUND_MS,
+    horizonMs: HORIZON_MS,
+    driftPpm: 0,
   },
 ];
 const reached = (...commands: readonly Command[]): State =>

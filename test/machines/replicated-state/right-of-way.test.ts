@@ -38,7 +38,9 @@ describe('a node', () => {
 
   test('that is dismissed has no longer entered', () => {
     expect(reached(...UP, dismiss('n2')).entered?.map(({ node }) => node)).toEqual([
-      ...['n1', 'n3', 'n4'],
+      'n1',
+      'n3',
+      'n4',
     ]);
   });
 
@@ -171,7 +173,8 @@ describe('a release', () => {
 
   test('frees the time for others', () => {
     expect(released(release(), grantAt(2000, [['b', 5000 + GAP, 9000]]))).toEqual([
-      ...['a1 1000–5000', 'b1 5400–9000'],
+      'a1 1000–5000',
+      'b1 5400–9000',
     ]);
   });
 

@@ -23,11 +23,17 @@ export const open = (
   to?: [term: number, boundMs: number],
 ): Command => ({
   kind: 'timescale.open',
-  ...{ term, startMs, clockBoundMs: C, horizonMs: H, driftPpm: PPM },
+  term,
+  startMs,
+  clockBoundMs: C,
+  horizonMs: H,
+  driftPpm: PPM,
   ...(to && { to: { term: to[0], boundMs: to[1] } }),
 });
 export const enter = (node: string, incarnation = 1): Command => ({
-  ...{ kind: 'right.enter', node, incarnation },
+  kind: 'right.enter',
+  node,
+  incarnation,
 });
 export const dismiss = (node: string): Command => ({ kind: 'district.dismiss', node });
 
@@ -44,17 +50,28 @@ export type Rest = Partial<Omit<Kind<'right.grant'>, 'kind'>>;
 
 export const grantAt = (nowMs: number, spans: readonly Span[], rest: Rest = {}): Command => ({
   kind: 'right.grant',
-  ...{ intersection: 'x', term: 1, nowMs, last },
+  intersection: 'x',
+  term: 1,
+  nowMs,
+  last,
   present: NODES.map((node) => ({ node, sinceMs: nowMs })),
   grants: spans.map(([group, fromMs, untilMs, permissive]) => ({
-    ...{ group, fromMs, untilMs, permissive: permissive !== undefined },
+    group,
+    fromMs,
+    untilMs,
+    permissive: permissive !== undefined,
   })),
   ...rest,
 });
 export const release = (rest: Partial<Kind<'right.release'>> = {}): Command => ({
   kind: 'right.release',
-  ...{ intersection: 'x', node: 'n1', incarnation: 1, group: 'a' },
-  ...{ term: 1, fromMs: 1000, untilMs: 5000 },
+  intersection: 'x',
+  node: 'n1',
+  incarnation: 1,
+  group: 'a',
+  term: 1,
+  fromMs: 1000,
+  untilMs: 5000,
   ...rest,
 });
 

@@ -21,7 +21,9 @@ export const timescale = (
   startMs = 0,
   related: Timescale['related'] = [],
 ): Timescale => ({
-  ...{ term, startMs, related },
+  term,
+  startMs,
+  related,
   clockBoundMs: BOUND_MS,
   horizonMs: timing.rightHorizonMs,
   driftPpm: timing.clockDriftPpmMax,
@@ -33,13 +35,22 @@ export const interval = (
   untilMs: number,
   more: Partial<Interval> = {},
 ): Interval => ({
-  ...{ group: 'N', node: 'n1n', term: 1, permissive: false, released: false },
-  ...{ fromMs, untilMs },
+  group: 'N',
+  node: 'n1n',
+  term: 1,
+  permissive: false,
+  released: false,
+  fromMs,
+  untilMs,
   ...more,
 });
 
 export const lastStage = (more: Partial<RightOfWay['last']> = {}): RightOfWay['last'] => ({
-  ...{ stage: 'ns', term: 1, fromMs: 0, greenUntilMs: 0, plannedMs: 0 },
+  stage: 'ns',
+  term: 1,
+  fromMs: 0,
+  greenUntilMs: 0,
+  plannedMs: 0,
   ...more,
 });
 

@@ -332,7 +332,10 @@ describe('when the cluster’s time is lost', () => {
 describe('giving up', () => {
   const call = committed({
     kind: 'preempt.call',
-    ...{ id: 'fire', intersection: 'x1', group: 'E', forS: 30 },
+    id: 'fire',
+    intersection: 'x1',
+    group: 'E',
+    forS: 30,
   });
 
   test('a green is released once the lamps are clear, not before', () => {

@@ -26,7 +26,10 @@ import {
 const START_UP_MS = startUpMsOf(crossing);
 
 const outlook = (state: State, nowMs: number, more: Partial<Outlook> = {}): Outlook => ({
-  ...{ state, timing, nowMs, here: NODES },
+  state,
+  timing,
+  nowMs,
+  here: NODES,
   present: Object.fromEntries(NODES.map((node) => [node, nowMs - 500])),
   ...more,
 });

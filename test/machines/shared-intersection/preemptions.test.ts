@@ -12,7 +12,11 @@ import { agreed } from './four-node-intersection.ts';
 
 type Call = Extract<Command, { kind: 'preempt.call' }>;
 const call = (id: string, more: Partial<Call> = {}): Call => ({
-  ...{ kind: 'preempt.call', id, intersection: 'x1', group: 'N', forS: 60 },
+  kind: 'preempt.call',
+  id,
+  intersection: 'x1',
+  group: 'N',
+  forS: 60,
   ...more,
 });
 
@@ -33,7 +37,10 @@ describe('a preemption', () => {
   test('stands from when it was received, for as long as it asks', () => {
     const { at } = heard([1_000, call('a', { afterS: 5 })]);
     expect([at(5_999), at(6_000), at(65_999), at(66_000)]).toEqual([
-      ...[undefined, 'a', 'a', undefined],
+      undefined,
+      'a',
+      'a',
+      undefined,
     ]);
   });
 

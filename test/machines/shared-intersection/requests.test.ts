@@ -203,7 +203,11 @@ describe('the leader', () => {
     for (const peer of NODES.slice(1)) {
       play.hear({
         type: 'membership.joined',
-        ...{ peer, peerIncarnation: 1, store: peer, host: '10.0.0.1', port: 6000 },
+        peer,
+        peerIncarnation: 1,
+        store: peer,
+        host: '10.0.0.1',
+        port: 6000,
       });
     }
     play.hear({ type: 'holder.settled' });

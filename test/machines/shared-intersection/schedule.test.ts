@@ -21,8 +21,11 @@ const answered = (ticket: number, problems: string[]) =>
 const joined = (peer: string) =>
   ({
     type: 'membership.joined',
-    ...{ peer, peerIncarnation: 1, store: peer },
-    ...{ host: '10.0.0.1', port: 6000 },
+    peer,
+    peerIncarnation: 1,
+    store: peer,
+    host: '10.0.0.1',
+    port: 6000,
   }) as const;
 
 /** n1n, which has settled, with the others in its view and this replicated state. */
@@ -60,7 +63,9 @@ describe('a leader', () => {
     ];
     expect(commandOf(play.hear(kept(8, related)))).toMatchObject({
       kind: 'timescale.open',
-      ...{ term: 8, startMs: START_MS + OFFSET_MS, to: { term: 1, boundMs: 3 } },
+      term: 8,
+      startMs: START_MS + OFFSET_MS,
+      to: { term: 1, boundMs: 3 },
     });
   });
 

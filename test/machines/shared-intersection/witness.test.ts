@@ -20,7 +20,11 @@ const grant = (stage: string, atMs: number, more: { plan?: string; call?: string
   const untilMs = fromMs + 20_000;
   const groups = stage === 'ns' ? ['N', 'S'] : ['E', 'W'];
   const command: Command = {
-    ...{ kind: 'right.grant', intersection: 'x1', term: 1, nowMs: fromMs - 1_000, present: [] },
+    kind: 'right.grant',
+    intersection: 'x1',
+    term: 1,
+    nowMs: fromMs - 1_000,
+    present: [],
     last: { stage, fromMs, greenUntilMs: untilMs, plannedMs: untilMs, ...more },
     grants: groups.map((group) => ({ group, permissive: false, fromMs, untilMs })),
   };
@@ -31,7 +35,10 @@ const played = (): Playing => {
   const play = new Play(witnessMachine, { id: 'n1n', intersection: crossing }, { nowMs: 10_000 });
   play.hear({
     type: 'timekeeper.synced',
-    ...{ term: 1, offsetMs: OFFSET_MS, boundMs: 1, isOwn: false },
+    term: 1,
+    offsetMs: OFFSET_MS,
+    boundMs: 1,
+    isOwn: false,
   });
   play.hear(shown({ N: 'red' }));
   return play;

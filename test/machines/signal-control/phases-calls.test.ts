@@ -159,7 +159,8 @@ test('a new contract changes how early sequences are sent from then on', () => {
   };
   expect(leads().at(-1)).toBe(timing.sequenceLeadMs);
   kerb.play.hear({
-    ...{ type: 'contract.changed', timing: { ...timing, sequenceLeadMs } },
+    type: 'contract.changed',
+    timing: { ...timing, sequenceLeadMs },
     former: [],
     changes: [],
   });

@@ -86,7 +86,10 @@ describe('an operator who subscribes', () => {
       type: 'phases.ask',
       reply,
       forMs,
-      ...{ from: 'o', group: 'g', incarnation: 1, bytes: 9 },
+      from: 'o',
+      group: 'g',
+      incarnation: 1,
+      bytes: 9,
     }) as const;
 
   test('receives the present stage, a confirmation of each command, and the green that it leads to', () => {

@@ -35,13 +35,16 @@ const anyPlan = (random: Random, intersection: Intersection): Plan => {
   const longerS = random() < 0.5 ? Math.floor(60 * random()) : 0;
   const cycleS = plan.cycleS + longerS;
   return {
-    ...{ id: 'p', cycleS },
+    id: 'p',
+    cycleS,
     intersections: plan.intersections.map(({ id, splits }) => {
       const longest = Math.floor(random() * splits.length);
       return {
-        ...{ id, offsetS: Math.floor(random() * cycleS) },
+        id,
+        offsetS: Math.floor(random() * cycleS),
         splits: splits.map(({ stage, splitS }, k) => ({
-          ...{ stage, splitS: k === longest ? splitS + longerS : splitS },
+          stage,
+          splitS: k === longest ? splitS + longerS : splitS,
         })),
       };
     }),

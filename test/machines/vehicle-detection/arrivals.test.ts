@@ -10,8 +10,13 @@ import { heard, only, Play, sent } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const car = (vehicle: string, distanceM: number, rest: Partial<VehicleReading> = {}) => ({
-  ...{ kind: 'vehicle' as const, vehicle, place: 'approach' as const, lane: 'W_0', group: 'a' },
-  ...{ distanceM, speedMps: 0 },
+  kind: 'vehicle' as const,
+  vehicle,
+  place: 'approach' as const,
+  lane: 'W_0',
+  group: 'a',
+  distanceM,
+  speedMps: 0,
   ...rest,
 });
 const read = (...readings: VehicleReading[]) =>
@@ -187,7 +192,8 @@ describe('neighbours', () => {
       const play = between(said);
       const departS = [0, 1, 2, 3];
       const message = {
-        ...{ type: 'arrivals.forecast' as const, intersection: 'y' },
+        type: 'arrivals.forecast' as const,
+        intersection: 'y',
         streets: [{ to: 'x', departS }],
         full: [],
       };

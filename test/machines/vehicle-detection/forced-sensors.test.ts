@@ -15,19 +15,36 @@ import { only, Play } from '../play.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const loop = (rest: Partial<LoopReading> = {}): LoopReading => ({
-  ...{ kind: 'loop', loop: 'w', place: 'stopLine', distanceM: 2, lanes: ['W_0'], groups: ['a'] },
-  ...{ passed: 0, occupancy: 0, gapS: 100 },
+  kind: 'loop',
+  loop: 'w',
+  place: 'stopLine',
+  distanceM: 2,
+  lanes: ['W_0'],
+  groups: ['a'],
+  passed: 0,
+  occupancy: 0,
+  gapS: 100,
   ...rest,
 });
 const covered = loop({ occupancy: 1, gapS: 0 });
 const upstream = loop({ loop: 'w far', place: 'advance', distanceM: 60, passed: 1 });
 const stretch: Reading = {
-  ...{ kind: 'lane', nearM: 0, farM: 139, lanes: ['W_0'], groups: ['a'] },
-  ...{ vehicles: 3, queue: 3 },
+  kind: 'lane',
+  nearM: 0,
+  farM: 139,
+  lanes: ['W_0'],
+  groups: ['a'],
+  vehicles: 3,
+  queue: 3,
 };
 const car: Reading = {
-  ...{ kind: 'vehicle', vehicle: 'v', place: 'approach', lane: 'W_0', group: 'a' },
-  ...{ distanceM: 1, speedMps: 0 },
+  kind: 'vehicle',
+  vehicle: 'v',
+  place: 'approach',
+  lane: 'W_0',
+  group: 'a',
+  distanceM: 1,
+  speedMps: 0,
 };
 
 class Street {

@@ -35,7 +35,9 @@ const used = (group: string, steps: readonly (readonly [Lamps, Firsts])[]) => {
         lamps,
         expected: {
           ...({ sensing: 'vehicles', stepS: 1, flows: [], inside: 0 } as const),
-          ...{ stuck: [], barred: [], overdue: [] },
+          stuck: [],
+          barred: [],
+          overdue: [],
           lanes: firsts.map(([lane, of, etaS, waitedS = 0]) => ({
             lane,
             vehicles: [{ groups: [of], etaS, waitedS }],

@@ -21,12 +21,25 @@ const stretch = (
   queue: number,
   rest: Partial<LaneReading> = {},
 ): LaneReading => ({
-  ...{ kind: 'lane', nearM: 0, farM: 139, lanes: ['W_0'], groups: ['a'], vehicles, queue },
+  kind: 'lane',
+  nearM: 0,
+  farM: 139,
+  lanes: ['W_0'],
+  groups: ['a'],
+  vehicles,
+  queue,
   ...rest,
 });
 const loop = (place: LoopReading['place'], rest: Partial<LoopReading> = {}): LoopReading => ({
-  ...{ kind: 'loop', loop: place, place, distanceM: place === 'stopLine' ? 2 : 69.5 },
-  ...{ lanes: ['W_0'], groups: ['a'], passed: 0, occupancy: 0, gapS: 100 },
+  kind: 'loop',
+  loop: place,
+  place,
+  distanceM: place === 'stopLine' ? 2 : 69.5,
+  lanes: ['W_0'],
+  groups: ['a'],
+  passed: 0,
+  occupancy: 0,
+  gapS: 100,
   ...rest,
 });
 

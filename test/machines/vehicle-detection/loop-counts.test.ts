@@ -27,12 +27,22 @@ const readings = ({ came = [0, 0], left = [0, 0], stand = [false, false] }: Coun
     const isStanding = stand[k] === true;
     return [
       {
-        ...{ ...rest, loop: `line ${id}`, place: 'stopLine', distanceM: 2, passed: left[k] ?? 0 },
-        ...{ occupancy: isStanding ? 1 : 0, gapS: isStanding || left[k] ? 0 : 100 },
+        ...rest,
+        loop: `line ${id}`,
+        place: 'stopLine',
+        distanceM: 2,
+        passed: left[k] ?? 0,
+        occupancy: isStanding ? 1 : 0,
+        gapS: isStanding || left[k] ? 0 : 100,
       },
       {
-        ...{ ...rest, loop: `far ${id}`, place: 'advance', distanceM: 69.5, passed: came[k] ?? 0 },
-        ...{ occupancy: 0, gapS: 100 },
+        ...rest,
+        loop: `far ${id}`,
+        place: 'advance',
+        distanceM: 69.5,
+        passed: came[k] ?? 0,
+        occupancy: 0,
+        gapS: 100,
       },
     ];
   });

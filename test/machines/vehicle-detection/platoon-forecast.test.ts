@@ -32,8 +32,15 @@ const loops: Read = {
   stepS: 1,
   readings: [
     {
-      ...{ kind: 'loop', loop: 'l', place: 'advance', distanceM: 50, lanes: ['W_0'] },
-      ...{ groups: ['a'], passed: 0, occupancy: 0, gapS: 0 },
+      kind: 'loop',
+      loop: 'l',
+      place: 'advance',
+      distanceM: 50,
+      lanes: ['W_0'],
+      groups: ['a'],
+      passed: 0,
+      occupancy: 0,
+      gapS: 0,
     },
   ],
 };

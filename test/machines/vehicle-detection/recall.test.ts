@@ -24,7 +24,11 @@ const recalling = (of: Readonly<Record<string, Partial<Group>>>): Intersection =
  * A vehicle that stands before the lamps of `group`, or drives towards them while they are green.
  */
 const vehicleAt = (group: string, lamps: Lamps): VehicleReading => ({
-  ...{ kind: 'vehicle', vehicle: `one at ${group}`, place: 'approach', lane: `${group}_0`, group },
+  kind: 'vehicle',
+  vehicle: `one at ${group}`,
+  place: 'approach',
+  lane: `${group}_0`,
+  group,
   ...(lamps[group] === 'green' ? { distanceM: 20, speedMps: 10 } : { distanceM: 1, speedMps: 0 }),
 });
 

@@ -59,17 +59,35 @@ class Street {
 const allRed = { a: 'red', b: 'red' } as const;
 
 const loop = (rest: Partial<LoopReading> = {}): LoopReading => ({
-  ...{ kind: 'loop', loop: 'w', place: 'stopLine', distanceM: 2, lanes: ['W_0'], groups: ['a'] },
-  ...{ passed: 0, occupancy: 0, gapS: 100 },
+  kind: 'loop',
+  loop: 'w',
+  place: 'stopLine',
+  distanceM: 2,
+  lanes: ['W_0'],
+  groups: ['a'],
+  passed: 0,
+  occupancy: 0,
+  gapS: 100,
   ...rest,
 });
 const stretch = (rest: Partial<LaneReading> = {}): LaneReading => ({
-  ...{ kind: 'lane', nearM: 0, farM: 139, lanes: ['W_0'], groups: ['a'] },
-  ...{ vehicles: 0, queue: 0 },
+  kind: 'lane',
+  nearM: 0,
+  farM: 139,
+  lanes: ['W_0'],
+  groups: ['a'],
+  vehicles: 0,
+  queue: 0,
   ...rest,
 });
 const car = (lane: string, group: string, speedMps = 10): Reading => ({
-  ...{ kind: 'vehicle', vehicle: lane, place: 'approach', lane, group, distanceM: 60, speedMps },
+  kind: 'vehicle',
+  vehicle: lane,
+  place: 'approach',
+  lane,
+  group,
+  distanceM: 60,
+  speedMps,
 });
 /** One vehicle in so many seconds. */
 const every =
@@ -230,8 +248,13 @@ test('a group on recall gets its green, under adaptive and under actuated contro
   const [, other] = junction.stages;
   if (!stage || !other) throw new Error('the junction has two stages');
   const expected = {
-    ...{ sensing: 'loops' as const, stepS: 1, flows: [], inside: 0 },
-    ...{ stuck: [], barred: [], overdue: [] },
+    sensing: 'loops' as const,
+    stepS: 1,
+    flows: [],
+    inside: 0,
+    stuck: [],
+    barred: [],
+    overdue: [],
     lanes: [{ lane: 'recall b', vehicles: [{ groups: ['b'], etaS: 0, waitedS: 20 }] }],
   };
   const view = { intersection: junction, stage, expected, walks: [] };

@@ -5,7 +5,8 @@ import { clash, dueBy, type Hours } from '../../../protocol/district/calendar.ts
 
 const HOLIDAYS = ['12-25', '2026-04-03'];
 const hours = (from: string, to: string, ...days: string[]): Hours => ({
-  ...{ from, to },
+  from,
+  to,
   ...(days.length > 0 && { days }),
 });
 

@@ -71,7 +71,9 @@ const split = [
   { stage: 'B', splitS: 30 },
 ];
 const plan = (id: string, from: string, to: string, intersections = ['x']) => ({
-  ...{ id, cycleS: 60, hours: { from, to } },
+  id,
+  cycleS: 60,
+  hours: { from, to },
   intersections: intersections.map((one) => ({ id: one, offsetS: 0, splits: split })),
 });
 

@@ -10,7 +10,9 @@ const times = { minGreenS: 6, maxGreenS: 30, amberS: 3, redClearanceS: 1 };
 const plain: DistrictFile = {
   name: 'town',
   intersections: ['x1', 'x2'].map((id, k) => ({
-    ...{ id, node: `n${k}`, position: [k * 300, 0] as [number, number] },
+    id,
+    node: `n${k}`,
+    position: [k * 300, 0] as [number, number],
     groups: [
       { id: 'NS', kind: 'vehicle', ...times },
       { id: 'EW', kind: 'vehicle', ...times },
@@ -28,9 +30,11 @@ const plain: DistrictFile = {
     ],
   })),
   plans: ['day', 'night'].map((id) => ({
-    ...{ id, cycleS: 40 },
+    id,
+    cycleS: 40,
     intersections: ['x1', 'x2'].map((intersection) => ({
-      ...{ id: intersection, offsetS: 0 },
+      id: intersection,
+      offsetS: 0,
       splits: ['ns', 'ew'].map((stage) => ({ stage, splitS: 20 })),
     })),
   })),
@@ -72,7 +76,8 @@ test('without numbers in the file everything has its place in its list', () => {
     ['night', 2],
   ]);
   expect(intersections.get('x2')).toEqual({
-    ...{ device: 2, name: 'x2' },
+    device: 2,
+    name: 'x2',
     groups: new Map([
       ['NS', 1],
       ['EW', 2],

@@ -4,7 +4,12 @@ import type { Group, Timetable } from '../../../protocol/district/district.ts';
 import { runsOf, timetableProblems } from '../../../protocol/district/timetable.ts';
 
 const group = (id: string, rest: Partial<Group> = {}): Group => ({
-  ...{ id, kind: 'vehicle', minGreenS: 5, maxGreenS: 50, amberS: 3, redClearanceS: 2 },
+  id,
+  kind: 'vehicle',
+  minGreenS: 5,
+  maxGreenS: 50,
+  amberS: 3,
+  redClearanceS: 2,
   ...rest,
 });
 /** A turn `left` that yields to `through`, and `side`, which conflicts with both. */

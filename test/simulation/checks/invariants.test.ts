@@ -227,11 +227,18 @@ test('states agree: different states after the same number of entries are detect
 test('leased reads never go back: a read that sees less than an earlier one is detected', () => {
   const read = (index: number): Emitted => ({
     type: 'lease.answered',
-    ...{ owner: 'operator', ticket: 1, index, problems: [], transient: false },
+    owner: 'operator',
+    ticket: 1,
+    index,
+    problems: [],
+    transient: false,
   });
   const refused: Emitted = {
     type: 'lease.answered',
-    ...{ owner: 'operator', ticket: 1, problems: ['n1 leads'], transient: true },
+    owner: 'operator',
+    ticket: 1,
+    problems: ['n1 leads'],
+    transient: true,
   };
   const [n1, n2] = [node('n1'), node('n2')];
   expect(

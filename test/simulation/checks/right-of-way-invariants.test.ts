@@ -17,7 +17,11 @@ const watching = () => {
   let nowMs = 0;
   const watched = new Invariants(sharedTown([4]).intersections, () => nowMs);
   const node = (id: string): ObservedNode => ({
-    ...{ id, store: id, incarnation: 1, replica: () => undefined, now: () => nowMs },
+    id,
+    store: id,
+    incarnation: 1,
+    replica: () => undefined,
+    now: () => nowMs,
     disk: { read: () => undefined, lastIndex: () => 0 },
   });
   const nodes = [node('n1n'), node('n1e')];
@@ -42,7 +46,12 @@ const watching = () => {
     const last = { stage: 'ns', fromMs, greenUntilMs: untilMs, plannedMs: untilMs };
     const command: Command = {
       kind: 'right.grant',
-      ...{ intersection: 'x1', term: 1, nowMs: 0, present: [], last, grants: [right] },
+      intersection: 'x1',
+      term: 1,
+      nowMs: 0,
+      present: [],
+      last,
+      grants: [right],
     };
     for (const { id } of nodes) say(id, { type: 'replica.committed', index, term: 1, command });
   };

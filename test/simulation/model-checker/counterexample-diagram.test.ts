@@ -9,7 +9,13 @@ import type { Model, Transition } from '../../../simulation/model-checker/model.
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
 
 const bounds = {
-  ...{ crashes: 1, drops: 1, duplicates: 1, timeouts: 2, beats: 0, requests: 0, letters: 3 },
+  crashes: 1,
+  drops: 1,
+  duplicates: 1,
+  timeouts: 2,
+  beats: 0,
+  requests: 0,
+  letters: 3,
 };
 const election = electionModel({
   name: 'election',

@@ -241,8 +241,14 @@ test('a pure node puts the same events on its bus in the same order as actors do
   expect(eventCount).toBeGreaterThan(SEQUENCES * STIMULI);
   expect([...types]).toEqual(
     expect.arrayContaining([
-      ...['election.elected', 'election.lost', 'replica.committed', 'replica.nack'],
-      ...['replica.ack', 'replica.answered', 'storage.written', 'clock.due'],
+      'election.elected',
+      'election.lost',
+      'replica.committed',
+      'replica.nack',
+      'replica.ack',
+      'replica.answered',
+      'storage.written',
+      'clock.due',
     ]),
   );
 });

@@ -30,7 +30,13 @@ export interface CopiedModels {
 }
 
 const bounds = (some: Partial<Bounds>): Bounds => ({
-  ...{ crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 0, letters: 4 },
+  crashes: 0,
+  drops: 0,
+  duplicates: 0,
+  timeouts: 0,
+  beats: 0,
+  requests: 0,
+  letters: 4,
   ...some,
 });
 
@@ -170,14 +176,22 @@ interface RightsOptions {
   readonly maxGreenS?: number;
   readonly turns?: boolean;
   readonly entriesMax?: number;
+  readonly orders?: 'given' | 'standing';
+  readonly timeSyncMs?: number;
   readonly within: Partial<Bounds>;
 }
 
 /** One leader, and a preemption if the bounds allow requests. */
 const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOptions): Model =>
   rights.rightsModel({
-    ...{ name: 'sabotaged rights', title: 'two nodes of one intersection', termMax: 1 },
-    ...{ called: 'north', gains: [2100], maxGreenS: 2, entriesMax: 5, standing: [] },
+    name: 'sabotaged rights',
+    title: 'two nodes of one intersection',
+    termMax: 1,
+    called: 'north',
+    gains: [2100],
+    maxGreenS: 2,
+    entriesMax: 5,
+    standing: [],
     timeSyncMs: 40_000,
     ...options,
     bounds: bounds({ letters: 2, ticks: 5, ...within }),
@@ -192,19 +206,27 @@ export const checks = {
 
   'rights that are given up before a crash': (models: CopiedModels) =>
     rightsWith(models, {
-      ...{ called: 'west', maxGreenS: 5, entriesMax: 5 },
+      called: 'west',
+      maxGreenS: 5,
+      entriesMax: 5,
       within: { crashes: 1, requests: 1, ticks: 4 },
     }),
 
   'yellow flash by order, and back': (models: CopiedModels) =>
     rightsWith(models, {
-      ...{ called: 'west', orders: 'given', timeSyncMs: 20_000, entriesMax: 7 },
+      called: 'west',
+      orders: 'given',
+      timeSyncMs: 20_000,
+      entriesMax: 7,
       within: { requests: 2 },
     }),
 
   'signals after yellow flash': (models: CopiedModels) =>
     rightsWith(models, {
-      ...{ called: 'west', orders: 'standing', timeSyncMs: 20_000, entriesMax: 3 },
+      called: 'west',
+      orders: 'standing',
+      timeSyncMs: 20_000,
+      entriesMax: 3,
       within: { requests: 1, letters: 1, stalls: 3, ticks: 5 },
     }),
 

@@ -227,7 +227,7 @@ const cases: Readonly<Record<string, Case>> = {
   'a promise is not restored after a restart': {
     file: GENESIS,
     replace: '...(ballot ?? { promised: null, accepted: null }),',
-    by: '...{ promised: null, accepted: ballot?.accepted ?? null },',
+    by: 'promised: null, accepted: ballot?.accepted ?? null,',
     check: 'ballots with a crash',
     found: /forgets a promise that is on its disk|two groups are founded/,
   },

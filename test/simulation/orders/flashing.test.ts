@@ -17,7 +17,8 @@ type District = Parameters<typeof createCity>[0]['district'];
 const watched = (district: District, seed: number) => {
   const lamps = new Map<string, Readonly<Record<string, Lamp>>>();
   const city = createCity({
-    ...{ seed, district },
+    seed,
+    district,
     shown: ({ intersection, lamps: all }) => lamps.set(intersection, all),
   });
   city.start();
@@ -31,7 +32,9 @@ const propose = (city: City, command: Command) =>
   city.place(leaderOf(city) as string).propose(command);
 
 const flash = (intersection: string, rest: { untilMs?: number } = {}): Command => ({
-  ...{ kind: 'order.give', intersection, order: 'flash' },
+  kind: 'order.give',
+  intersection,
+  order: 'flash',
   ...rest,
 });
 
@@ -121,7 +124,8 @@ test('a stage by order stands at a shared intersection until people order anothe
   const greens: string[] = [];
   const place = sharedTown([4]).intersections[0];
   const city = createCity({
-    ...{ seed: 84, district: sharedTown([4]) },
+    seed: 84,
+    district: sharedTown([4]),
     shown: ({ lamps }) => {
       const green = Object.keys(lamps).filter((group) => lamps[group] === 'green');
       if (green.length > 0 && greens.at(-1) !== green.join()) greens.push(green.join());

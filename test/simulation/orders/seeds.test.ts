@@ -13,7 +13,8 @@ test.each([true, false])(
     for (const seed of [1, 2, 3, 4]) {
       const run = { seed, nodes: 6, durationMs: 360_000, faults: 'heavy' as const, orders: true };
       const outcome = await simulate({
-        ...{ ...run, shared },
+        ...run,
+        shared,
         journal: (line) => {
           if (line.kind !== 'lamps' || !line.byOrder) return;
           for (const lamp of Object.values(line.lamps)) shown.add(lamp);

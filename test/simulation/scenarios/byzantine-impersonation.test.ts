@@ -126,7 +126,9 @@ test('a plan with conflicting greens lights none of them, whether it is requeste
   const prevIndex = log.offset + log.entries.length;
   impersonator.send(leader, {
     type: 'replica.prepare',
-    ...{ term, prevIndex, prevTerm: log.entries.at(-1)?.term ?? log.offsetTerm },
+    term,
+    prevIndex,
+    prevTerm: log.entries.at(-1)?.term ?? log.offsetTerm,
     entries: [
       { term, command: { ...admit, intersection: open(first) } },
       { term, command: { kind: 'plan.adopt', plan } },

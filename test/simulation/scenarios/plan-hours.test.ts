@@ -12,7 +12,10 @@ const MINUTE_MS = 60_000;
 test('a plan is followed during its hours and dropped after them, while the leader changes', async () => {
   const place = town(3);
   const members = place.intersections.map((intersection) => ({
-    ...{ node: intersection.node ?? '', store: 's', intersection, links: [] },
+    node: intersection.node ?? '',
+    store: 's',
+    intersection,
+    links: [],
   }));
   const plan = buildPlan({ voters: [], members }, 'early');
   // The time of day in a city starts at midnight.

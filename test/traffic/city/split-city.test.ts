@@ -19,7 +19,8 @@ const city = fileOf({
       id: 'night',
       cycleS: 40,
       intersections: town(150).intersections.map(({ id }) => ({
-        ...{ id, offsetS: 0 },
+        id,
+        offsetS: 0,
         splits: [
           { stage: 'ns', splitS: 20 },
           { stage: 'ew', splitS: 20 },

@@ -26,15 +26,19 @@ const nodes = `<nodes>
 const street = (id: string, from: string, to: string, lanes: number) =>
   `<edge id="${id}" from="${from}" to="${to}" numLanes="${lanes}" speed="13.89"/>`;
 const edges = `<edges>${[
-  ...[street('WC', 'W', 'C', 2), street('EC', 'E', 'C', 1)],
-  ...[street('NC', 'N', 'C', 1), street('SC', 'S', 'C', 1)],
+  street('WC', 'W', 'C', 2),
+  street('EC', 'E', 'C', 1),
+  street('NC', 'N', 'C', 1),
+  street('SC', 'S', 'C', 1),
   ...['W', 'E', 'N', 'S'].map((end) => street(`C${end}`, 'C', end, 1)),
 ].join('')}</edges>`;
 const flow = (id: string, from: string, to: string, periodS: number) =>
   `<flow id="${id}" from="${from}" to="${to}" begin="0" end="3600" period="${periodS}"/>`;
 const routes = `<routes>${[
-  ...[flow('we', 'WC', 'CE', 6), flow('ew', 'EC', 'CW', 9)],
-  ...[flow('ns', 'NC', 'CE', 13), flow('wn', 'WC', 'CN', 17)],
+  flow('we', 'WC', 'CE', 6),
+  flow('ew', 'EC', 'CW', 9),
+  flow('ns', 'NC', 'CE', 13),
+  flow('wn', 'WC', 'CN', 17),
 ].join('')}</routes>`;
 const detector = `<additional>
   <inductionLoop id="own" lane="WC_0" pos="10" period="1000000" file="NUL"/>

@@ -33,7 +33,10 @@ describe.skipIf(!isHere)('greenwave bench-traffic', () => {
       .map((line) => JSON.parse(line));
     const means = lines.pop();
     expect(lines.map(({ control, seed }) => `${control} ${seed}`)).toEqual([
-      ...['sumo-fixed 1', 'sumo-fixed 2', 'adaptive 1', 'adaptive 2'],
+      'sumo-fixed 1',
+      'sumo-fixed 2',
+      'adaptive 1',
+      'adaptive 2',
     ]);
     const [fixed, adaptive] = means.means;
     expect(adaptive).toMatchObject({ scenario: 'square', control: 'adaptive', n: 2, unsafe: 0 });

@@ -41,14 +41,18 @@ test('a value is in `value`, in `v` or the element’s text, and may have variab
   ];
   const text = `<configuration>${options.join('')}</configuration>`;
   expect(readSumoConfig(text, { TOWN: 'old town' })).toMatchObject({
-    ...{ network: 'old town.net.xml', endS: 600, routes: ['a'] },
+    network: 'old town.net.xml',
+    endS: 600,
+    routes: ['a'],
   });
 });
 
 test('a value is the same as CDATA, with references, and as in a URL', () => {
   const text = `<configuration><!-- <n v="x"/> --><n><![CDATA[my town.xml]]></n><r v="a&#46;xml"/><a v="S%C3%BCd%20b.xml"/></configuration>`;
   expect(readSumoConfig(text)).toMatchObject({
-    ...{ network: 'my town.xml', routes: ['a.xml'], additional: ['Süd b.xml'] },
+    network: 'my town.xml',
+    routes: ['a.xml'],
+    additional: ['Süd b.xml'],
   });
 });
 

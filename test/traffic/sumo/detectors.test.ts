@@ -15,8 +15,13 @@ beforeAll(async () => {
 describe('approach lanes', () => {
   test('are the lanes that end at a stop line, except those of pedestrians', () => {
     expect(lanes.map(({ intersection, id }) => `${intersection} ${id}`)).toEqual([
-      ...['west ew2_0', 'west south_0', 'west in_0', 'west in_1'],
-      ...['east north_0', 'east north_1', 'east we2_0'],
+      'west ew2_0',
+      'west south_0',
+      'west in_0',
+      'west in_1',
+      'east north_0',
+      'east north_1',
+      'east we2_0',
     ]);
   });
 
@@ -108,7 +113,12 @@ describe('loops', () => {
   test('that serve several lanes exist once, with the groups of all of them', () => {
     const lane = { id: 'far_0', kind: 'vehicle', lengthM: 300, speedMps: 20, shape: [] } as const;
     const pocket = (id: string, group: string): ApproachLane => ({
-      ...{ intersection: 'x', id, street: id, groups: [group], speedMps: 20, reachM: 200 },
+      intersection: 'x',
+      id,
+      street: id,
+      groups: [group],
+      speedMps: 20,
+      reachM: 200,
       stretches: [
         { lane: { ...lane, id, lengthM: 30 }, endM: 0, isJoined: false },
         { lane, endM: 40, isJoined: false },
@@ -118,8 +128,11 @@ describe('loops', () => {
     const sites = loopSites(pockets).filter(({ place }) => place === 'advance');
     expect(sites).toMatchObject([
       {
-        ...{ lane: 'far_0', positionM: 240, distanceM: 100 },
-        ...{ lanes: ['left_0', 'through_0'], groups: ['W-l', 'W-s'] },
+        lane: 'far_0',
+        positionM: 240,
+        distanceM: 100,
+        lanes: ['left_0', 'through_0'],
+        groups: ['W-l', 'W-s'],
       },
     ]);
     expect(

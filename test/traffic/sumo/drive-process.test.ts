@@ -41,8 +41,12 @@ const driven = async (file: string, { control, kill = [], cut = [], ...rest }: D
     forecasts: true,
   });
   return drive({
-    ...{ scenario, district, sensing: 'vehicles' as Sensing, seed: 1 },
-    ...{ endS: scenario.endS, teleportS: 300 },
+    scenario,
+    district,
+    sensing: 'vehicles' as Sensing,
+    seed: 1,
+    endS: scenario.endS,
+    teleportS: 300,
     faults: readFaults({ kill, cut }, district),
     ...rest,
   });
@@ -107,12 +111,15 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
       folder: join(dirname(config), 'drawn'),
       corridor: corridorThrough(districtOf(scenario, settings), undefined),
       span: { fromMs: 30_000, toMs: 120_000 },
-      ...{ title: 'square', subtitle: 'actuated' },
+      title: 'square',
+      subtitle: 'actuated',
     };
     const how = { control: 'actuated', sensing: 'loops', diagrams, endS: 120 } as const;
     const outcome = await driven(config, how);
     expect(outcome.diagrams.map((file) => basename(file))).toEqual([
-      ...['time-space.svg', 'purdue-northbound.svg', 'purdue-southbound.svg'],
+      'time-space.svg',
+      'purdue-northbound.svg',
+      'purdue-southbound.svg',
     ]);
     const [file = ''] = outcome.diagrams;
     const drawn = readFileSync(file, 'utf8').match(/<path [^>]*class="(up|down)"/g) ?? [];

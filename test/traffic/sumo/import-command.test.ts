@@ -157,17 +157,15 @@ describe('greenwave import', () => {
   test('has the options that its help names', () => {
     expect(importCommand.name()).toBe('import');
     expect(importCommand.options.map(({ long }) => long)).toEqual([
-      ...[
-        '--output',
-        '--name',
-        '--amber',
-        '--red-clearance',
-        '--min-green',
-        '--as-filed',
-        '--reach',
-        '--plan',
-        '--json',
-      ],
+      '--output',
+      '--name',
+      '--amber',
+      '--red-clearance',
+      '--min-green',
+      '--as-filed',
+      '--reach',
+      '--plan',
+      '--json',
     ]);
   });
 });

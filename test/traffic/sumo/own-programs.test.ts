@@ -40,16 +40,24 @@ test('greens that SUMO ends by gaps get its bounds, and changes get none', () =>
 test('red clearance comes between a yellow and the next green, and is taken from that green', () => {
   const goesOn = [phase(30, 'GGr'), phase(4, 'Gyr'), phase(20, 'GrG'), phase(4, 'yry')];
   expect(phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, goesOn)).toEqual([
-    ...['1 rrr', '29 GGr', '4 Gyr'],
-    ...['1 Grr', '19 GrG', '4 yry'],
+    '1 rrr',
+    '29 GGr',
+    '4 Gyr',
+    '1 Grr',
+    '19 GrG',
+    '4 yry',
   ]);
 });
 
 test('a turn that becomes protected waits for the clearance too, and SUMO’s bounds apply to the green alone', () => {
   const filter = [phase(30, 'GrG'), phase(4, 'gry'), phase(3, 'Grr'), phase(4, 'yrr')];
   expect(phasesBy({ control: 'sumo-actuated', redClearanceS: 2 }, filter)).toEqual([
-    ...['2 rrr', '28 GrG minDur="5" maxDur="50"', '4 gry'],
-    ...['2 grr', '3 Grr minDur="5" maxDur="50"', '4 yrr'],
+    '2 rrr',
+    '28 GrG minDur="5" maxDur="50"',
+    '4 gry',
+    '2 grr',
+    '3 Grr minDur="5" maxDur="50"',
+    '4 yrr',
   ]);
 });
 
@@ -76,15 +84,11 @@ test('phases of rings run side by side, each with its change', () => {
     state,
   ]);
   expect(shown).toEqual([
-    ...[
-      ['20', 'GGr'],
-      ['3', 'yyr'],
-      ['1', 'rrr'],
-    ],
-    ...[
-      ['20', 'rrG'],
-      ['3', 'rry'],
-      ['1', 'rrr'],
-    ],
+    ['20', 'GGr'],
+    ['3', 'yyr'],
+    ['1', 'rrr'],
+    ['20', 'rrG'],
+    ['3', 'rry'],
+    ['1', 'rrr'],
   ]);
 });

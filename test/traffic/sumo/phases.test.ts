@@ -12,14 +12,22 @@ const light = (directions: string, pairs: readonly string[], states: readonly st
     kind: 'vehicle',
     movements: [
       {
-        ...{ from: `in${link}`, fromLane: 0, to: `out${link}`, toLane: 0 },
-        ...{ signal: { light: 'here', link }, direction, hasPriority: true },
+        from: `in${link}`,
+        fromLane: 0,
+        to: `out${link}`,
+        toLane: 0,
+        signal: { light: 'here', link },
+        direction,
+        hasPriority: true,
       },
     ],
   })),
   programs: [
     {
-      ...{ light: 'here', id: '0', type: 'static', offsetS: 0 },
+      light: 'here',
+      id: '0',
+      type: 'static',
+      offsetS: 0,
       phases: states.map((state) => ({ durationS: 10, state })),
     },
   ],

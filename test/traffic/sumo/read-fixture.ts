@@ -17,8 +17,13 @@ export const importText = async (
 ): Promise<Import> => importNetwork(await readSumoNetwork([text]), { name: 'test', ...options });
 
 export const SCENARIOS = [
-  ...['arterial4x4', 'cologne1', 'cologne3', 'cologne8'],
-  ...['grid4x4', 'ingolstadt1', 'ingolstadt7'],
+  'arterial4x4',
+  'cologne1',
+  'cologne3',
+  'cologne8',
+  'grid4x4',
+  'ingolstadt1',
+  'ingolstadt7',
 ] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 

@@ -41,7 +41,10 @@ const open = async (
 ): Promise<{ street: RunningScenario; intersections: readonly Intersection[] }> => {
   const { intersections } = importNetwork(scenario.roads, { name: 'town' }).district;
   const street = await startScenario({
-    ...{ scenario, intersections, sensing: 'vehicles', environment: process.env },
+    scenario,
+    intersections,
+    sensing: 'vehicles',
+    environment: process.env,
     args: ['--seed', '1', '--no-warnings', 'true'],
     ...options,
   });

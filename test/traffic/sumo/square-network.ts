@@ -18,16 +18,12 @@ export const makeSquare = (): string => {
     stdio: 'pipe',
   });
   const ways = [
-    ...[
-      ['left0A0', 'B0right0'],
-      ['left1A1', 'B1right1'],
-      ['right0B0', 'A0left0'],
-    ],
-    ...[
-      ['bottom0A0', 'A1top0'],
-      ['top1B1', 'B0bottom1'],
-      ['top0A1', 'B0right0'],
-    ],
+    ['left0A0', 'B0right0'],
+    ['left1A1', 'B1right1'],
+    ['right0B0', 'A0left0'],
+    ['bottom0A0', 'A1top0'],
+    ['top1B1', 'B0bottom1'],
+    ['top0A1', 'B0right0'],
   ];
   const flows = ways.map(
     ([from, to], k) =>

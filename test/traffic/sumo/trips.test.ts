@@ -19,9 +19,16 @@ test('delay includes vehicles that are still driving or could not start; CO2 is 
     trip(outside),
   ];
   expect(readTrips(`<tripinfos>${trips.join('')}</tripinfos>`)).toEqual({
-    ...{ vehicles: 3, arrived: 1, waitingOutside: 1, meanDelayS: 20 },
-    ...{ meanTripS: 40, meanWaitingS: 5, meanStops: 1.5, co2Kg: 1 },
-    ...{ people: 0, meanPeopleDelayS: 0 },
+    vehicles: 3,
+    arrived: 1,
+    waitingOutside: 1,
+    meanDelayS: 20,
+    meanTripS: 40,
+    meanWaitingS: 5,
+    meanStops: 1.5,
+    co2Kg: 1,
+    people: 0,
+    meanPeopleDelayS: 0,
   });
 });
 

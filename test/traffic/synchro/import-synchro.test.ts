@@ -12,10 +12,16 @@ const [first, second] = districtOf(text).intersections;
 
 test('phases, ambers, clearances, cycle and offset are those of the file', () => {
   expect(first?.groups.find(({ id }) => id === 'W-sr')).toMatchObject({
-    ...{ number: 2, minGreenS: 10, maxGreenS: 32.5, amberS: 3.5, redClearanceS: 1.5 },
+    number: 2,
+    minGreenS: 10,
+    maxGreenS: 32.5,
+    amberS: 3.5,
+    redClearanceS: 1.5,
   });
   expect(first?.groups.find(({ id }) => id === 'W-ped')).toMatchObject({
-    ...{ kind: 'pedestrian', minGreenS: 7, amberS: 12 },
+    kind: 'pedestrian',
+    minGreenS: 7,
+    amberS: 12,
   });
   const [program] = first?.programs ?? [];
   expect(program).toMatchObject({ offsetS: 12.5, timetable: { cycleS: 90 } });
@@ -139,7 +145,8 @@ test('a city runs it, and under fixed control to the second', async () => {
   const greens: { atMs: number; lamp: Lamp | undefined }[] = [];
   let running: City | undefined;
   const city = createCity({
-    ...{ seed: 4, district: checked.district },
+    seed: 4,
+    district: checked.district,
     shown: ({ intersection, lamps }) => {
       if (intersection === '1') greens.push({ atMs: running?.now() ?? 0, lamp: lamps['W-sr'] });
     },

@@ -73,7 +73,10 @@ test.skipIf(!isThere)(
     const district = '<b>old.town';
     const text = '<img src=x onerror="document.title=1">';
     const engine = new StreamEngine({
-      ...{ connection, district, keptBytesMax: 1_000_000, tell: () => {} },
+      connection,
+      district,
+      keptBytesMax: 1_000_000,
+      tell: () => {},
     });
     engine.replace(summary(district, { atMs: Date.now(), plan: { id: '<i>plan', cycleS: 80 } }));
     engine.keep({ ...event(district, 'markup', Date.now()), text }, () => {});
@@ -109,7 +112,10 @@ test.skipIf(!isThere)(
     const { page, troubles } = await open(stage.browser, url);
     const district = 'harbour';
     const engine = new StreamEngine({
-      ...{ connection, district, keptBytesMax: 1_000_000, tell: () => {} },
+      connection,
+      district,
+      keptBytesMax: 1_000_000,
+      tell: () => {},
     });
     const intersections = [0, 500].map((x) => ({ id: `x${x}`, x, y: x }));
     engine.replace({ district, gateway: 'g', atMs: Date.now(), intersections, links: [[0, 1]] });

@@ -250,7 +250,10 @@ test('event logs of a controller are shown with the detectors that are opened wi
   // Most controllers write bytes and not text.
   const hour = Date.UTC(2026, 4, 12, 8);
   const events = [1, 8, 10, 1, 8].map((code, k) => ({
-    ...{ at: hour + k * 10_000, device: '7', code, parameter: 3 },
+    at: hour + k * 10_000,
+    device: '7',
+    code,
+    parameter: 3,
   }));
   const buffer = Buffer.concat([econoliteHeader('7', hour, [3]), econoliteBytes(events, hour)]);
   const log = { name: '7.dat', mimeType: 'application/octet-stream', buffer };

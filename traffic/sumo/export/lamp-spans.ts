@@ -40,8 +40,10 @@ export const lampSpans = (groups: readonly Group[], timetable: Timetable): LampS
 const litBy = (group: Group, timetable: Timetable): Lit[] =>
   runsOf(timetable, group).flatMap(({ parts, fromS, untilS, amberS, redAmberS, isEndless }) => {
     const lit = (lamp: Lamp, from: number, until: number): Lit => ({
-      ...{ group: group.id, lamp },
-      ...{ fromMs: ms(from), untilMs: ms(until) },
+      group: group.id,
+      lamp,
+      fromMs: ms(from),
+      untilMs: ms(until),
     });
     return [
       ...(redAmberS > 0 ? [lit('redAmber', fromS - redAmberS, fromS)] : []),

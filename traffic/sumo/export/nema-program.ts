@@ -43,7 +43,8 @@ export const nemaProgram = (
   if (short) return { reason: `the minimum green of phase ${short.number} exceeds its split` };
   const { states, unseen } = phaseStates(fitted, phases, lamps);
   const program = {
-    ...{ light: fitted.light.id, type: 'NEMA' },
+    light: fitted.light.id,
+    type: 'NEMA',
     offsetS: isCoordinated ? offsetOf(sides[0], controller) : 0,
     params: new Map([
       ...ringSettings(sides, controller),
@@ -54,7 +55,9 @@ export const nemaProgram = (
       const { number, gapS = 0, amberS: yellowS, minGreenS } = phase;
       const [state, maxS] = [states.get(number) ?? '', greenS(phase)];
       return {
-        ...{ durationS: maxS, state, maxS },
+        durationS: maxS,
+        state,
+        maxS,
         // SUMO warns of a phase without sensors, unless it has a fixed length.
         minS: state.includes('G') ? minGreenS : maxS,
         nema: { name: `${number}`, yellowS, redS: redS.get(number) ?? 0, gapS },

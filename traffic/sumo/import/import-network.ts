@@ -67,7 +67,9 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     const { description, groups } = made;
     const numbers = options.isNumbered ? signalNumbers(light, groups) : [];
     return {
-      ...{ id, node: `n${k + 1}`, ...description },
+      id,
+      node: `n${k + 1}`,
+      ...description,
       groups: description.groups.map((group, g) => numberedGroup(group, numbers[g])),
     };
   });
@@ -77,7 +79,8 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
 };
 
 const numberedGroup = ({ id, kind, ...rest }: Group, number: number | undefined) => ({
-  ...{ id, kind },
+  id,
+  kind,
   ...(number !== undefined && { number }),
   ...rest,
 });

@@ -78,7 +78,9 @@ export const pathOf = (road: RoadTold, view: View): RoadPath | undefined => {
     return { x: at.x - ahead.y * by, y: at.y + ahead.x * by, ahead };
   };
   return {
-    ...{ scale, laneWidth, crossingM },
+    scale,
+    laneWidth,
+    crossingM,
     at: (lane, m) => aside(moved(first, ahead, Math.max(0, m - crossingM) * scale), lane),
     stop: (lane) => aside(last, lane),
     exit: (lane) => aside(first, lane),

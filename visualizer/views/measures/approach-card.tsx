@@ -54,15 +54,15 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
       <div class="drawings" ref={place}>
         {width > 0 && span.toMs > span.fromMs && (
           <svg
-            {...{ width }}
+            width={width}
             height={frame.height}
             role="img"
             aria-label={`Coordination diagram of the approach ${approach.name}`}
           >
-            <TimeAxis {...{ frame, span }} cycleStarts={[]} />
-            <Cycles {...{ measures, x }} />
-            <Greens {...{ measures, x }} top={greensTop} />
-            {hasTraffic && <Delays {...{ measures, x }} top={delayTop} />}
+            <TimeAxis frame={frame} span={span} cycleStarts={[]} />
+            <Cycles measures={measures} x={x} />
+            <Greens measures={measures} x={x} top={greensTop} />
+            {hasTraffic && <Delays measures={measures} x={x} top={delayTop} />}
           </svg>
         )}
         <button
@@ -138,22 +138,28 @@ const Cycles = ({ measures: { cycles, arrivals }, x }: Drawn) => {
 /** The split monitor: how long each green was. */
 const Greens = ({ measures: { greens }, x, top }: Drawn & { top: number }) => (
   <Bars
-    {...{ x, top }}
+    x={x}
+    top={top}
     title="length of each green"
     name="length"
     bars={greens.map(({ endedBy, ...one }) => ({
-      ...{ ...one, kind: endedBy, seconds: (one.toMs - one.fromMs) / 1000 },
+      ...one,
+      kind: endedBy,
+      seconds: (one.toMs - one.fromMs) / 1000,
     }))}
   />
 );
 
 const Delays = ({ measures: { delays }, x, top }: Drawn & { top: number }) => (
   <Bars
-    {...{ x, top }}
+    x={x}
+    top={top}
     title="mean delay by minute"
     name="delay"
     bars={delays.map(({ atMs, meanS }) => ({
-      ...{ fromMs: atMs, toMs: atMs + MINUTE_MS, seconds: meanS },
+      fromMs: atMs,
+      toMs: atMs + MINUTE_MS,
+      seconds: meanS,
     }))}
   />
 );
@@ -174,7 +180,7 @@ const Bars = ({ title, name, top, bars, x }: BarsProps) => {
   const left = (ms: number) => Math.max(FRAME.left, x(ms));
   return (
     <g>
-      <Scale {...{ top, most }} bottom={foot} />
+      <Scale top={top} most={most} bottom={foot} />
       {bars.map(({ fromMs, toMs, seconds, kind }) => (
         <rect
           key={fromMs}

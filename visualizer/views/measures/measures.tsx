@@ -61,7 +61,7 @@ export const Pane = ({ model }: PaneProps) => {
           choose={setMinutes}
         />
       </header>
-      <Approaches {...{ model, moment, intersection, minutes }} />
+      <Approaches model={model} moment={moment} intersection={intersection} minutes={minutes} />
     </section>
   );
 };
@@ -127,7 +127,7 @@ const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) =
       <Legend hasTraffic={roads !== undefined || hasArrivals} />
       <div class="approaches">
         {measured.map((one) => (
-          <ApproachCard key={one.approach.name} {...one} {...{ model, span }} />
+          <ApproachCard key={one.approach.name} {...one} model={model} span={span} />
         ))}
       </div>
     </>

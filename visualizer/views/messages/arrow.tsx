@@ -47,7 +47,7 @@ export const Arrow = ({ exchange, rows, frame, isChosen, isOfChain }: Props) => 
           key={node}
           from={{ x, y }}
           to={{ x: frame.x(node), y: y + LOST_PX }}
-          {...{ isOver }}
+          isOver={isOver}
         />
       ))}
       <circle class="said" cx={x} cy={y} r={3.2} />

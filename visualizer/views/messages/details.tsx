@@ -37,7 +37,7 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
             <time>{timeText(saidMs)}</time>
           </button>
         </p>
-        <Arrivals {...{ exchange }} />
+        <Arrivals exchange={exchange} />
         {repeated.length > 0 && (
           <p class="warn">Received twice by {repeated.map(({ node }) => node).join(', ')}.</p>
         )}
@@ -53,16 +53,18 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
           <section aria-label="Cause">
             <h2>Caused by</h2>
             <Cause
-              {...{ cause, choose, lines: history.between(saidMs - AFTER_MS, saidMs, LINES_MAX) }}
+              cause={cause}
+              choose={choose}
+              lines={history.between(saidMs - AFTER_MS, saidMs, LINES_MAX)}
             />
           </section>
           <section aria-label="Effects">
             <h2>Effects</h2>
-            <Effects {...{ choose, saidMs }} effects={cameOf(key, lines)} />
+            <Effects choose={choose} saidMs={saidMs} effects={cameOf(key, lines)} />
           </section>
         </>
       )}
-      <Contents key={key} {...{ model, exchange }} />
+      <Contents key={key} model={model} exchange={exchange} />
     </div>
   );
 };
@@ -117,7 +119,7 @@ const Effects = ({ effects, saidMs, choose }: EffectsProps) => {
               .map((effect, k) => (
                 <li key={k}>
                   <span class="faint">+{Math.max(0, effect.t - saidMs)} ms</span>{' '}
-                  <EffectText {...{ effect, choose }} />
+                  <EffectText effect={effect} choose={choose} />
                 </li>
               ))}
           </ul>

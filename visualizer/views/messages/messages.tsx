@@ -18,9 +18,15 @@ import './messages.css';
 
 /** Heartbeats and clock synchronisation, which outnumber all other messages by hundreds to one. */
 const ROUTINE: readonly string[] = [
-  ...['detector.beat', 'detector.pulse', 'detector.probe', 'detector.alive'],
-  ...['timekeeper.ask', 'timekeeper.tell'],
-  ...['membership.announce', 'lease.renew', 'lease.grant'],
+  'detector.beat',
+  'detector.pulse',
+  'detector.probe',
+  'detector.alive',
+  'timekeeper.ask',
+  'timekeeper.tell',
+  'membership.announce',
+  'lease.renew',
+  'lease.grant',
 ];
 
 /** Kept while other views are open. */
@@ -44,7 +50,7 @@ export const Pane = ({ model }: PaneProps) => {
     <div class="messages">
       <div class="messages-main">
         <Filter counts={scene.counts} hidden={hidden} routine={ROUTINE} />
-        <Drawn {...{ model, moment, scene, choose }} chosen={key} />
+        <Drawn model={model} moment={moment} scene={scene} choose={choose} chosen={key} />
         <Legend />
       </div>
       {exchange && (
@@ -52,7 +58,7 @@ export const Pane = ({ model }: PaneProps) => {
           <button type="button" class="close" onClick={() => choose(undefined)}>
             Close
           </button>
-          <Details {...{ model, moment, exchange, choose }} />
+          <Details model={model} moment={moment} exchange={exchange} choose={choose} />
         </aside>
       )}
     </div>
@@ -83,13 +89,13 @@ const Drawn = ({ model, moment, scene, chosen, choose }: DrawnProps) => {
     <div class="sequence-place" ref={place}>
       {width > 0 && (
         <>
-          <NodeHeads {...{ model, scene, frame }} district={moment.district} />
+          <NodeHeads model={model} scene={scene} frame={frame} district={moment.district} />
           {exchanges.length === 0 ? (
             <p class="empty">
               No message of these types in the minute before {timeText(moment.t)}.
             </p>
           ) : (
-            <Sequence {...{ scene, frame, chosen, timeText }} />
+            <Sequence scene={scene} frame={frame} chosen={chosen} timeText={timeText} />
           )}
         </>
       )}

@@ -61,7 +61,10 @@ export const rowsOf = (exchanges: readonly Exchange[]): Rows => {
 const eventsOf = (exchange: Exchange): Event[] => [
   { atMs: exchange.saidMs, node: exchange.from, exchange, isSaid: true },
   ...[...exchange.taken, ...exchange.repeated].map(({ node, atMs }) => ({
-    ...{ atMs: Math.max(atMs, exchange.saidMs), node, exchange, isSaid: false },
+    atMs: Math.max(atMs, exchange.saidMs),
+    node,
+    exchange,
+    isSaid: false,
   })),
 ];
 

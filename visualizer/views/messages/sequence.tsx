@@ -50,17 +50,22 @@ export const Sequence = ({ scene, frame, chosen, timeText }: Props) => {
       {rows.instants.map(({ y, atMs }, k) => (
         <Instant
           key={atMs}
-          {...{ y, atMs, timeText, width: frame.width }}
+          y={y}
+          atMs={atMs}
+          timeText={timeText}
+          width={frame.width}
           beforeMs={rows.instants[k - 1]?.atMs}
         />
       ))}
       {columns.map((node) => (
-        <Lifeline key={node} {...{ node, scene, frame }} />
+        <Lifeline key={node} node={node} scene={scene} frame={frame} />
       ))}
       {exchanges.map((exchange) => (
         <Arrow
           key={exchange.key}
-          {...{ exchange, rows, frame }}
+          exchange={exchange}
+          rows={rows}
+          frame={frame}
           isChosen={exchange.key === chosen}
           isOfChain={chain?.has(exchange.key) ?? false}
         />

@@ -68,19 +68,21 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
         <clipPath id="time-space-plot">
           <rect {...plot} y={0} height={frame.height} />
         </clipPath>
-        <TimeAxis {...{ frame, span }} cycleStarts={scene.cycleStarts} />
+        <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} />
         <g clip-path="url(#time-space-plot)">
           {scene.ways.map((one) => (
-            <Bands key={one.way.name} {...{ x, y }} scene={one} place={scene.ways.indexOf(one)} />
+            <Bands key={one.way.name} x={x} y={y} scene={one} place={scene.ways.indexOf(one)} />
           ))}
-          <TrajectoryLines {...{ driven, x, y }} />
+          <TrajectoryLines driven={driven} x={x} y={y} />
           <rect class="veil" {...plot} x={x(nowMs)} width={Math.max(0, x(span.toMs) - x(nowMs))} />
           {scene.ways.map((one, place) => (
             <g key={one.way.name} data-way={one.way.name}>
               {one.stops.map(({ stop, shown, planned }) => (
                 <StripBar
                   key={stop.intersection.id}
-                  {...{ shown, planned, x }}
+                  shown={shown}
+                  planned={planned}
+                  x={x}
                   y={y(stop.distanceM) + (place === 0 ? -1 : 1) * (GAP_PX + SHOWN_PX)}
                   isUp={place === 0}
                 />
@@ -88,7 +90,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
             </g>
           ))}
           {scene.ways.map((one, place) => (
-            <Widths key={one.way.name} {...{ x, y, frame, place }} scene={one} />
+            <Widths key={one.way.name} x={x} y={y} frame={frame} place={place} scene={one} />
           ))}
         </g>
         {corridor.stops.map(({ intersection: { id }, distanceM }) => (
@@ -114,7 +116,8 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
       {corridor.stops.map(({ intersection, distanceM }) => (
         <StopLabel
           key={intersection.id}
-          {...{ model, intersection }}
+          model={model}
+          intersection={intersection}
           y={y(distanceM)}
           width={frame.left - 8}
           more={detailOf(district, intersection.id, distanceM).slice(

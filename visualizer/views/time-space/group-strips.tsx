@@ -36,10 +36,10 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
             x={frame.left}
             y="0"
             width={Math.max(0, x(span.toMs) - frame.left)}
-            {...{ height }}
+            height={height}
           />
         </clipPath>
-        <TimeAxis {...{ frame, span }} cycleStarts={scene.cycleStarts} />
+        <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} />
         {groups.map((group, row) => {
           const strips = stripsOf(
             { intersection, groups: [group.id] },

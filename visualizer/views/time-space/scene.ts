@@ -118,7 +118,9 @@ export const sceneOf = (seen: Seen): Scene => {
   const look = { changes, schedule, nowMs, shownUntilMs, known };
   return {
     span,
-    ...{ nowMs, shownUntilMs, schedule },
+    nowMs,
+    shownUntilMs,
+    schedule,
     cycleStarts: schedule ? startsOf(schedule, span) : [],
     ways: corridor.ways.map((way) => wayScene(way, look, district.plan?.plan)),
   };
@@ -151,7 +153,10 @@ const wayScene = (way: Way, look: Look, plan: Plan | undefined): WayScene => {
   }));
   const last = scenes.findLast(({ isWhole, isPast }) => isWhole && isPast);
   return {
-    ...{ way, stops, reach, bands: scenes },
+    way,
+    stops,
+    reach,
+    bands: scenes,
     planned: plan && plannedBand(way, plan),
     shownMs: last && reach === way.stops.length ? last.toMs - last.fromMs : undefined,
   };

@@ -35,7 +35,10 @@ export const StripBar = ({ shown, planned, x, y, isUp }: Props) => {
           <rect
             key={fromMs}
             class="planned"
-            {...{ x: x(fromMs), y: plannedY, width: x(toMs) - x(fromMs), height: PLANNED_PX }}
+            x={x(fromMs)}
+            y={plannedY}
+            width={x(toMs) - x(fromMs)}
+            height={PLANNED_PX}
           />
         ))}
     </g>

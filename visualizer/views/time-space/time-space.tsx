@@ -56,7 +56,7 @@ export const Pane = ({ model }: PaneProps) => {
           </button>
         </div>
       </header>
-      <Drawings {...{ model, corridor, moment, cycles }} />
+      <Drawings model={model} corridor={corridor} moment={moment} cycles={cycles} />
       <StripLegend />
     </section>
   );
@@ -99,10 +99,19 @@ const Drawings = ({ model, corridor, moment, cycles }: DrawingsProps) => {
         </p>
       )}
       <div class="time-space-place" ref={place}>
-        {size.width > 0 && <Diagram {...{ model, corridor, scene, district, size, driven }} />}
+        {size.width > 0 && (
+          <Diagram
+            model={model}
+            corridor={corridor}
+            scene={scene}
+            district={district}
+            size={size}
+            driven={driven}
+          />
+        )}
       </div>
       {intersection && size.width > 0 && (
-        <GroupStrips {...{ intersection, scene, changes, size }} />
+        <GroupStrips intersection={intersection} scene={scene} changes={changes} size={size} />
       )}
       <StopText scene={scene} />
     </>

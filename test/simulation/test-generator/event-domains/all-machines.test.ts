@@ -30,7 +30,9 @@ describe.each(allMachines)('the machine $name', (subject) => {
     }[];
     const { machine, uncovered } = coverage;
     expect(told.find((one) => one.machine === machine)).toEqual({
-      ...{ machine, uncovered, counts: suite.counts },
+      machine,
+      uncovered,
+      counts: suite.counts,
     });
   });
 });

@@ -70,8 +70,10 @@ describe('the timing of Synchro', () => {
     expect(shownBy(first as SumoProgram, 11)).toEqual(['G 13–45.5', 'y 45.5–49']);
     // From the west to the left: the arrow, then yielding to the oncoming traffic.
     expect(shownBy(first as SumoProgram, 12)).toEqual([
-      ...['G 0–11', 'y 11–14'],
-      ...['g 15–45.5', 'y 45.5–49'],
+      'G 0–11',
+      'y 11–14',
+      'g 15–45.5',
+      'y 45.5–49',
     ]);
     expect(second?.phases.some(({ state }) => state.includes('G'))).toBe(true);
   });

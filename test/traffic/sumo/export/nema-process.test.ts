@@ -32,7 +32,9 @@ const run = (network: string, additional: readonly string[], endS: number): stri
   const files = ['-n', network, '-a', ['nema.add.xml', ...additional].join(',')];
   const options = ['--end', `${endS}`, '--seed', '1', '--xml-validation', 'never', '--log', log];
   execFileSync(findSumo('sumo', process.env), [...files, ...options, '--no-step-log'], {
-    ...{ cwd: folder, stdio: 'pipe', timeout: 60_000 },
+    cwd: folder,
+    stdio: 'pipe',
+    timeout: 60_000,
   });
   return readFileSync(log, 'utf8');
 };

@@ -5,9 +5,12 @@ import type { Light } from '../../../../traffic/sumo/import/lights.ts';
 
 /** Two signals that cross, straight ahead and to the left, and who must yield to the other. */
 const light = (yielding: readonly number[]): Light => ({
-  ...{ id: 'x', position: [0, 0], programs: [] },
+  id: 'x',
+  position: [0, 0],
+  programs: [],
   signals: ['s', 'l'].map((direction, link) => ({
-    ...{ link, kind: 'vehicle' },
+    link,
+    kind: 'vehicle',
     movements: [
       { from: `${link}`, fromLane: 0, to: 'out', toLane: 0, direction, hasPriority: false },
     ],

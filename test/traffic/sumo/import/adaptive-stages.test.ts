@@ -80,8 +80,18 @@ const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
     }));
   const fitting = new Set(
     [
-      ...['N-s S-s', 'N-l S-l', 'N-s N-l', 'S-s S-l', 'E-s W-s', 'E-l W-l', 'E-s E-l', 'W-s W-l'],
-      ...['N-l W-s', 'E-l N-s', 'S-l E-s', 'W-l S-s'],
+      'N-s S-s',
+      'N-l S-l',
+      'N-s N-l',
+      'S-s S-l',
+      'E-s W-s',
+      'E-l W-l',
+      'E-s E-l',
+      'W-s W-l',
+      'N-l W-s',
+      'E-l N-s',
+      'S-l E-s',
+      'W-l S-s',
     ].flatMap((pair) => [pair, pair.split(' ').reverse().join(' ')]),
   );
   const ids = groups.map(({ id }) => id);
