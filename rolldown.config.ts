@@ -1,7 +1,7 @@
 /**
  * Puts the modules of the commands into a few files, because a node would spend half of its start on
  * finding and reading two hundred. They are CommonJS, which Node.js loads faster and whose compiled
- * code can be kept in every version (`bin/code-cache/`). The library is made of the modules that the
+ * code can be kept in every version (`cli/code-cache/`). The library is made of the modules that the
  * compiler has written one by one before.
  *
  * Packages stay outside, so that there is one copy of each.
@@ -30,7 +30,7 @@ const comments = { legal: true, annotation: false, jsdoc: false };
 export default defineConfig([
   {
     ...common,
-    input: { program: 'bin/program.ts', rehearsal: 'bin/rehearsal.ts' },
+    input: { program: 'cli/program.ts', rehearsal: 'cli/rehearsal.ts' },
     plugins: [oneByteText],
     output: {
       dir: SHARED,
@@ -41,7 +41,7 @@ export default defineConfig([
       comments,
     },
   },
-  { ...common, input: 'bin/greenwave.ts', output: { file: 'dist/bin/greenwave.js', comments } },
+  { ...common, input: 'cli/greenwave.ts', output: { file: 'dist/bin/greenwave.js', comments } },
   // Started as a process of its own by a file beside it.
   {
     ...common,

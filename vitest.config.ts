@@ -16,13 +16,13 @@ const smoke = [
   'test/visualizer/browser/static.test.ts',
 ];
 /** Real processes, which mostly wait for lamps and for each other. */
-const processes = ['test/e2e/**/*.test.ts', 'test/traffic/**/*-process.test.ts'];
+const processes = ['test/e2e/**/*.test.ts', 'test/simulation/traffic/**/*-process.test.ts'];
 /**
  * Tests that measure time: each has both cores and a process to itself. Code that other tests ran
  * before is compiled otherwise, and then costs another share.
  */
 const alone = [
-  'test/bench/admission-cost.test.ts',
+  'test/tools/admission-cost.test.ts',
   'test/e2e/{flood,output,page}.test.ts',
   'test/visualizer/browser/*.test.ts',
 ];
@@ -53,9 +53,9 @@ export default defineConfig({
     ],
     projects: [
       {
-        // What docs/example imports, where it is looked at without being packed and installed.
+        // What examples/project imports, where it is looked at without being packed and installed.
         resolve: {
-          alias: { greenwave: fileURLToPath(new URL('library/greenwave.ts', import.meta.url)) },
+          alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) },
         },
         test: {
           ...limits,

@@ -3,9 +3,9 @@
  * that change copies of the machines ask here, without loading all of them.
  */
 import type { AnyStateMachine } from 'xstate';
-import { compiled, interpreted } from '../stepper/compiled-machine.ts';
+import { compiled, interpreted } from '../simulation/stepper/compiled-machine.ts';
 
-export { copier } from '../stepper/copier.ts';
+export { copier } from '../simulation/stepper/copier.ts';
 
 /** The machines of a node, by their charts. A copy has the chart of its original. */
 const concerns = new Map<unknown, AnyStateMachine>();

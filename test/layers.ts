@@ -23,7 +23,7 @@ export const LAYERS: Record<string, { imports: string[]; ports?: string[]; packa
   },
   conformance: {
     imports: ['protocol', 'machines', 'actors'],
-    ports: ['transport/transport.ts', 'simulation/city/random.ts'],
+    ports: ['transport/transport.ts', 'simulation/district/random.ts'],
     packages: /^xstate$/,
   },
   rsmp: { imports: ['protocol'], packages: /^xstate$/ },

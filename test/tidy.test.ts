@@ -107,13 +107,13 @@ describe('the layers', () => {
   test('of traffic use sockets, files and processes in few places, so that the rest can be bundled', () => {
     const impure = imports.filter(({ folder, to }) => folder === 'traffic' && /^node:/.test(to));
     expect([...new Set(impure.map(({ from }) => from))].sort()).toEqual([
-      'traffic/sumo/files.ts',
-      'traffic/sumo/program.ts',
-      'traffic/sumo/reach.ts',
-      'traffic/sumo/results.ts',
-      'traffic/sumo/running-scenario.ts',
-      'traffic/sumo/sumo.ts',
-      'traffic/traci/socket.ts',
+      'integrations/sumo/files.ts',
+      'integrations/sumo/program.ts',
+      'integrations/sumo/reach.ts',
+      'integrations/sumo/results.ts',
+      'integrations/sumo/running-scenario.ts',
+      'integrations/sumo/sumo.ts',
+      'integrations/sumo/traci/socket.ts',
     ]);
   });
 

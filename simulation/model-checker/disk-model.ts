@@ -1,6 +1,6 @@
 /**
  * The disk of a node as a plain value. Batches apply in order, removals before puts. After a
- * restart it returns what `runtime/store/level-store.ts` and `simulation/city/simulated-disk.ts`
+ * restart it returns what `runtime/store/level-store.ts` and `simulation/district/simulated-disk.ts`
  * return.
  */
 import { type Batch, nothingStored } from '../../actors/storage.ts';

@@ -4,7 +4,7 @@
  * fault.
  */
 import { type Pairs, valueAt } from '../../machines/collections/immutable-map.ts';
-import type { City } from '../city/city.ts';
+import type { City } from '../district/city.ts';
 
 /**
  * The sum of the failure timeout (3 s), two elections (5 s each), an announcement (5 s), the

@@ -4,7 +4,7 @@
  * suspended hosts, slow disks and drifting clocks.
  */
 import type { Faults as Weather } from '../../transport/memory.ts';
-import { type Random, random } from '../city/random.ts';
+import { type Random, random } from '../district/random.ts';
 import type { Fault, FaultAction } from './faults.ts';
 
 /** Long enough for every side to found a group and to elect a leader. */

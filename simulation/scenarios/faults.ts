@@ -3,7 +3,7 @@
  * has a start, and most have a duration after which they end by themselves.
  */
 import type { Faults as Weather } from '../../transport/memory.ts';
-import type { City } from '../city/city.ts';
+import type { City } from '../district/city.ts';
 import { canLoseDisk } from './survivable-losses.ts';
 
 /** A fault without its time. */

@@ -7,9 +7,9 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Violation } from '../checks/invariants.ts';
-import { type City, createCity } from '../city/city.ts';
-import { drawSharers, equalSharers, type Sharers, sharedTown } from '../city/shared-town.ts';
-import { town } from '../city/town.ts';
+import { type City, createCity } from '../district/city.ts';
+import { drawSharers, equalSharers, type Sharers, sharedTown } from '../district/shared-town.ts';
+import { town } from '../district/town.ts';
 import { CONVERGENCE_MS_MAX, progressOf, whyNotConverged } from './convergence.ts';
 import {
   clockErrorsAt,

@@ -4,7 +4,7 @@
  */
 import { concerns } from '../../machines/node.ts';
 import type { Seal } from '../../protocol/cluster/message-authentication.ts';
-import { type City, createCity } from '../city/city.ts';
+import { type City, createCity } from '../district/city.ts';
 import { proposePlans } from './workload.ts';
 
 const CALL_MS = 60_000;

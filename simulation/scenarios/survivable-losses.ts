@@ -2,7 +2,7 @@
  * Decides which disks a city can lose. A district survives the loss of a minority of its voters'
  * disks. A simulation must not demand more.
  */
-import type { City } from '../city/city.ts';
+import type { City } from '../district/city.ts';
 
 type Named = { readonly group: string } | undefined;
 

@@ -6,7 +6,7 @@
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import type { City } from '../city/city.ts';
+import type { City } from '../district/city.ts';
 
 /** The ids of these plans and calls start with this. */
 export const WORKLOAD_PREFIX = 'load.';

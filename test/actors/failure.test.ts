@@ -4,7 +4,7 @@ import { createActor } from 'xstate';
 import { createNode } from '../../actors/node.ts';
 import { storageActor, volatileStore } from '../../actors/storage.ts';
 import { ConfigError } from '../../protocol/assert.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { Town, townOf } from './town.ts';
 
 describe('a part that fails', () => {

@@ -7,7 +7,7 @@ import { localTimeIn } from '../../actors/bus/clock.ts';
 import { createNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { settle, townOf } from './town.ts';

@@ -16,7 +16,7 @@ import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createNode } from '../../runtime/create-node.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { seeded } from '../transport/seeded-random.ts';

@@ -10,7 +10,7 @@ import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createJudge, type LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 const group = (id: string, flash: 'red' | 'amber'): Group => ({
   id,

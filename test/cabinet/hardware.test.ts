@@ -9,7 +9,7 @@ import { LampOutput } from '../../cabinet/lamp-output.ts';
 import { checkHardware } from '../../cabinet/lamp-test.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { ROOT } from '../source-text.ts';
 import { crossing, type Short, timelines } from './crossing.ts';
 import { temporaryFolder } from './quick-district.ts';
@@ -20,7 +20,7 @@ interface Board {
 }
 type Relays = (intersection: Intersection, board: Board) => Hardware;
 /** The file imports the package by its name, which only a project that has it installed resolves. */
-const { relays }: { relays: Relays } = await import(join(ROOT, 'docs/example/relays.ts'));
+const { relays }: { relays: Relays } = await import(join(ROOT, 'examples/project/relays.ts'));
 
 /** A board in memory that stores what is written to it, until it breaks. */
 const boardOf = () => {
@@ -48,7 +48,7 @@ const boardOf = () => {
 const kinds: [string, (intersection: Intersection) => Hardware][] = [
   ['in memory', memoryHardware],
   ['in files', (intersection) => fileHardware(temporaryFolder(), intersection)],
-  ['on the relays of docs/example', (intersection) => relays(intersection, boardOf().board)],
+  ['on the relays of examples/project', (intersection) => relays(intersection, boardOf().board)],
 ];
 
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];

@@ -7,7 +7,7 @@ import { FAULT_MS, FLASH_HALF_MS, LampOutput, LOOK_MS } from '../../cabinet/lamp
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossing, type Short, timelines } from './crossing.ts';
 
 /** Memory, with faults. */

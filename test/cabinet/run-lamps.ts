@@ -1,5 +1,5 @@
 /** Runs `greenwave lamps` alone, like the main program. */
-import { lampsCommand } from '../../bin/lamps.ts';
+import { lampsCommand } from '../../cli/commands/lamps.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 try {

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Green, sequenceOf } from '../../machines/intersection-model/stage-sequence.ts';
 import type { Stage } from '../../protocol/district/district.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { bench, crossing, sharedCrossing } from './crossing.ts';
 import { shortest, spells } from './lit-spells.ts';
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { hostUptimeMs, JUMP_MS_MIN, watchSuspension } from '../../runtime/suspend-detector.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 /** A host whose uptime has a coarse grain; `sleep` is time that its monotonic clock misses. */
 const host = ({ grainMs = 10, aheadMs = 5_000 } = {}) => {

@@ -1,6 +1,6 @@
 /** The virtual clock on which drivers and simulated cities are tested. */
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 test('timers fire at their instants, and those of one instant in the order in which they were set', () => {
   const clock = new VirtualClock(100);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { commands } from '../bin/all-commands.ts';
+import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
 
 const compose = readFileSync(join(ROOT, 'container/compose.yaml'), 'utf8');

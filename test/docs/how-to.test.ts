@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { createCity } from '../../simulation/city/city.ts';
+import { createCity } from '../../simulation/district/city.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 
@@ -56,7 +56,7 @@ test('the seventh intersection joins the six, and all seven agree and keep the r
 
 test('the code of the lamp driver is that of the example, word for word', () => {
   const [relays, lamps] = blocksOf('docs/lamp-driver.md', 'ts');
-  const example = (name: string) => readFileSync(join(ROOT, 'docs/example', name), 'utf8');
+  const example = (name: string) => readFileSync(join(ROOT, 'examples/project', name), 'utf8');
   expect(relays).toBe(example('relays.ts'));
   expect(lamps).toBe(example('lamps.ts'));
 });

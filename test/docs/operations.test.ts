@@ -12,7 +12,7 @@ import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import { SEALED_TEXT, sealFaultText } from '../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { INSECURE } from '../../runtime/keys/keyring.ts';
-import { commands } from '../bin/all-commands.ts';
+import { commands } from '../cli/all-commands.ts';
 import { ROOT, readFolder, type Source } from '../source-text.ts';
 import { argumentsAt, textsIn } from './sayings.ts';
 

@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Example } from '../../bin/command-line/documented-command.ts';
-import { commandGroups } from '../bin/all-commands.ts';
+import type { Example } from '../../cli/options/documented-command.ts';
+import { commandGroups } from '../cli/all-commands.ts';
+import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
-import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../traffic/queue-model/small-town.ts';
 import { Bench, discoveryPort } from './processes.ts';
 
 /** The limit of every wait. It is generous because test machines are busy. */
@@ -102,9 +102,9 @@ beforeAll(() => {
   const isNeeded = (file: string) => !file.endsWith('.map');
   const networks = ['two-lights.net.xml', 'export/main-street.net.xml'];
   const samples = [
-    ...networks.map((file) => `test/traffic/sumo/${file}`),
-    'test/traffic/synchro/main-street.csv',
-    'docs/event-log',
+    ...networks.map((file) => `test/integrations/sumo/${file}`),
+    'test/integrations/synchro/main-street.csv',
+    'examples/event-log',
   ];
   for (const part of ['dist', 'package.json', ...samples]) {
     cpSync(join(ROOT, part), bench.path(part), { recursive: true, filter: isNeeded });

@@ -9,7 +9,6 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { spreadOf } from '../../bench/statistics.ts';
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { hearLines } from '../../cabinet/lines.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -19,6 +18,7 @@ import {
   readLineFromDriver,
   type Timeline,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { spreadOf } from '../../tools/bench/statistics.ts';
 import { NamedPipe } from '../cabinet/named-pipe.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { SOON, send, startLamps } from '../cabinet/start-lamps.ts';

@@ -1,9 +1,9 @@
 /** Makes a running district produce many messages. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { type Observer, withObserver } from '../../bin/operator/observer.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
 
 const PLAN_MS_MAX = 20_000;
 

@@ -39,7 +39,7 @@ beforeAll(() => {
   [packed] = Object.values(JSON.parse(run('npm', pack, ROOT)) as Record<string, Packed>) as [
     Packed,
   ];
-  cpSync(join(ROOT, 'docs/example'), project, { recursive: true });
+  cpSync(join(ROOT, 'examples/project'), project, { recursive: true });
   const mine = (name: string) => join(ROOT, 'node_modules', name);
   const wanted = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(mine);
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
@@ -68,7 +68,7 @@ test('the package contains what runs: no tests, no benchmarks, and no source map
     'dist/bin/greenwave.js',
     'protocol/schema/district.json',
     'docs/operations.md',
-    'docs/example/node.ts',
+    'examples/project/node.ts',
     'systemd/greenwave-lamps@.service',
     'systemd/greenwave-node@.service',
     'container/Dockerfile',
@@ -125,7 +125,7 @@ const start = (program: string, home: string) => {
 };
 
 const example: DistrictFile = JSON.parse(
-  readFileSync(join(ROOT, 'docs/example/district.json'), 'utf8'),
+  readFileSync(join(ROOT, 'examples/project/district.json'), 'utf8'),
 );
 
 /** A folder with the district of the example, at its own port. */

@@ -3,12 +3,12 @@
  * matches the lamps, and it names a node that holds a conflicting green and cannot be reached.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { lampDistrict } from '../../bench/lamp-district.ts';
-import { agreedLegs } from '../../bin/operator/command-targets.ts';
-import { callText, followCalls } from '../../bin/operator/follow-preemption.ts';
-import { withObserver } from '../../bin/operator/observer.ts';
 import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { agreedLegs } from '../../runtime/operator/command-targets.ts';
+import { callText, followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { withObserver } from '../../runtime/operator/observer.ts';
+import { lampDistrict } from '../../tools/bench/lamp-district.ts';
 import { Bench, discoveryPort, type Process } from './processes.ts';
 
 const bench = new Bench();

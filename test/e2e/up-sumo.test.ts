@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isFlashing, isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../traffic/queue-model/small-town.ts';
+import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../simulation/traffic/small-town.ts';
 import { Bench, discoveryPort, type Process, processesWith } from './processes.ts';
 
 tellSumoLeftOut('that real processes light the lamps of SUMO in real time');

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import * as library from '../../library/greenwave.ts';
+import * as library from '../../index.ts';
 import { concerns } from '../../machines/node.ts';
 import { createNode } from '../../runtime/create-node.ts';
-import { createCity } from '../../simulation/city/city.ts';
+import { createCity } from '../../simulation/district/city.ts';
 import { ROOT } from '../source-text.ts';
 
-const source = readFileSync(join(ROOT, 'library/greenwave.ts'), 'utf8');
+const source = readFileSync(join(ROOT, 'index.ts'), 'utf8');
 const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)'/g)].flatMap(
   ([, names = '', from = '']) =>
     names

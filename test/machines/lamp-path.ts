@@ -9,7 +9,7 @@ import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import type { Random } from './any-intersection.ts';
 import { only, Play } from './play.ts';
 

@@ -7,7 +7,7 @@ import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { nothingStored } from '../../actors/storage.ts';
 import { concerns, type NodeInput, nodeMachine } from '../../machines/node.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { anyIntersection } from './any-intersection.ts';
 import { contract } from './play.ts';

@@ -4,8 +4,8 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CityEvent, LogPart } from '../../city/messages.ts';
-import { centreStreams, streamsOf } from '../../city/subjects.ts';
+import type { CityEvent, LogPart } from '../../integrations/nats/messages.ts';
+import { centreStreams, streamsOf } from '../../integrations/nats/subjects.ts';
 import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { hasNats } from '../e2e/city/nats.ts';
 import { CityHosts } from './city-hosts.ts';

@@ -7,7 +7,7 @@ import { appendFileSync, cpSync, existsSync, mkdtempSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { makeKeys } from '../../bin/operator/key.ts';
+import { makeKeys } from '../../cli/commands/key.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Process } from '../e2e/processes.ts';
 import type { Kind } from './districts.ts';

@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
-import { random } from '../../simulation/city/random.ts';
+import { random } from '../../simulation/district/random.ts';
 import type { Kind } from './districts.ts';
 import { HostCluster } from './host-cluster.ts';
 import { machineMs, type Verdict } from './lamp-record.ts';

@@ -9,7 +9,7 @@ import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createCity } from '../../simulation/city/city.ts';
+import { createCity } from '../../simulation/district/city.ts';
 import { example } from '../protocol/fuzz-values.ts';
 import { ROOT } from '../source-text.ts';
 import { seeded } from '../transport/seeded-random.ts';

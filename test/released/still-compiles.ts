@@ -3,7 +3,7 @@
  * library had then with those of today. Nothing here runs.
  */
 import type { InputFrom } from 'xstate';
-import type * as Today from '../../library/greenwave.ts';
+import type * as Today from '../../index.ts';
 import type * as Released from './library-types.ts';
 
 /** Does not compile unless a value of the second type can be used where the first is expected. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { openLevelStore } from '../../library/greenwave.ts';
+import { openLevelStore } from '../../index.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 /** Stores of six nodes, beside the repository where it is developed. */

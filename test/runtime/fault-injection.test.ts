@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../../actors/bus/clock.ts';
 import { SkewedClock } from '../../runtime/fault-injection.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 const skewed = () => {
   const truth = new VirtualClock(1_000);

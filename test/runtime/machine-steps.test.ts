@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { concerns } from '../../machines/node.ts';
 import { interpretMachines, isCompiled } from '../../machines/steps.ts';
 import { chooseSteps } from '../../runtime/machine-steps.ts';
-import { compiled } from '../../stepper/compiled-machine.ts';
+import { compiled } from '../../simulation/stepper/compiled-machine.ts';
 
 const machines = Object.values(concerns);
 /** Whether all machines have a step of their own. */

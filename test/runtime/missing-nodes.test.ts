@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { MissingNodes } from '../../runtime/missing-nodes.ts';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 
 const watched = (count: number, more: { interface?: string; expect?: number } = {}) => {

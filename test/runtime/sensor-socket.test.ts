@@ -5,7 +5,7 @@ import { sensorSocket } from '../../cabinet/address.ts';
 import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
-import { town } from '../../simulation/city/town.ts';
+import { town } from '../../simulation/district/town.ts';
 
 /** A district that no other test uses. */
 const district = () => ({

@@ -3,7 +3,7 @@
  * one after the faults are removed.
  */
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import {
   FaultyTransport,
   type LinkFaults,

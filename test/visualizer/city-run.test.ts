@@ -1,10 +1,10 @@
 /** A city in the page runs the real nodes, and its moments can be shared as links. */
 import { expect, test } from 'vitest';
-import type { Action, ActionKind } from '../../journal-model/actions.ts';
-import { actionTable } from '../../journal-model/actions.ts';
-import { leaderOf } from '../../journal-model/district-view.ts';
-import { History } from '../../journal-model/history.ts';
-import { town } from '../../simulation/city/town.ts';
+import { town } from '../../simulation/district/town.ts';
+import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
+import { actionTable } from '../../visualizer/model/actions.ts';
+import { leaderOf } from '../../visualizer/model/district-view.ts';
+import { History } from '../../visualizer/model/history.ts';
 import { cityPlan, cityQuery } from '../../visualizer/sources/city-link.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
 import { districtNames, isDistrictName } from '../../visualizer/sources/district-names.ts';

@@ -2,17 +2,17 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
-import { History } from '../../journal-model/history.ts';
-import { measuresOf } from '../../journal-model/measures/approach-measures.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
-import { greensOf, shownStrip } from '../../journal-model/time-space/lamp-strip.ts';
+import { History } from '../../visualizer/model/history.ts';
+import { measuresOf } from '../../visualizer/model/measures/approach-measures.ts';
+import type { Opening } from '../../visualizer/model/snapshot.ts';
+import { greensOf, shownStrip } from '../../visualizer/model/time-space/lamp-strip.ts';
 import { openEventLogs } from '../../visualizer/sources/event-log-source.ts';
 import type { FileSource } from '../../visualizer/sources/file-source.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
 
 const file = async (path: string) => new File([await readFile(path)], basename(path));
-const log = () => file('docs/event-log/main-street.csv');
-const detectors = () => file('docs/event-log/detectors.csv');
+const log = () => file('examples/event-log/main-street.csv');
+const detectors = () => file('examples/event-log/detectors.csv');
 
 const openingOf = (source: FileSource): Opening => {
   const found: Opening[] = [];

@@ -2,9 +2,9 @@
  * A saved journal is read as it was, and an invalid file is rejected with the number of its line.
  */
 import { expect, test } from 'vitest';
-import { roleOf } from '../../journal-model/district-view.ts';
-import { History } from '../../journal-model/history.ts';
-import { town } from '../../simulation/city/town.ts';
+import { town } from '../../simulation/district/town.ts';
+import { roleOf } from '../../visualizer/model/district-view.ts';
+import { History } from '../../visualizer/model/history.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
 import { decodeJournal, journalText, readJournal } from '../../visualizer/sources/file-source.ts';
 import { simulateJournal } from './simulated-journal.ts';

@@ -3,9 +3,9 @@
  * lost.
  */
 import { expect, test } from 'vitest';
-import { applyLine } from '../../journal-model/apply-line.ts';
-import { emptyView } from '../../journal-model/district-view.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { applyLine } from '../../visualizer/model/apply-line.ts';
+import { emptyView } from '../../visualizer/model/district-view.ts';
 import { cameOf, chainOf, effectsOf } from '../../visualizer/views/messages/chain.ts';
 import { countsOf, type Exchange, exchangesOf } from '../../visualizer/views/messages/exchange.ts';
 import { heardKey, rowsOf } from '../../visualizer/views/messages/rows.ts';

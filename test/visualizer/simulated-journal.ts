@@ -1,10 +1,10 @@
 /** Journals of simulated cities, for tests of the journal model and the views. */
 
-import { applyLine } from '../../journal-model/apply-line.ts';
-import { type DistrictView, emptyView } from '../../journal-model/district-view.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../simulation/city/city.ts';
+import { type City, createCity } from '../../simulation/district/city.ts';
+import { applyLine } from '../../visualizer/model/apply-line.ts';
+import { type DistrictView, emptyView } from '../../visualizer/model/district-view.ts';
+import type { Opening } from '../../visualizer/model/snapshot.ts';
 
 export interface SimulatedJournal {
   readonly city: City;

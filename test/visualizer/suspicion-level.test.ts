@@ -1,7 +1,7 @@
 /** The suspicion level φ in the table of nodes. */
 import { expect, test } from 'vitest';
-import { leaderOf } from '../../journal-model/district-view.ts';
-import { History } from '../../journal-model/history.ts';
+import { leaderOf } from '../../visualizer/model/district-view.ts';
+import { History } from '../../visualizer/model/history.ts';
 import { suspicionLevelsAt } from '../../visualizer/views/cluster/suspicion-level.ts';
 import { simulateJournal } from './simulated-journal.ts';
 

@@ -5,9 +5,18 @@
  * @module-tag long
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { History } from '../../journal-model/history.ts';
-import { type Corridor, corridorsOf, type Way } from '../../journal-model/time-space/corridor.ts';
-import { bandsOf, plannedBand, reachOf } from '../../journal-model/time-space/green-band.ts';
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import type { Intersection, Link } from '../../protocol/district/district.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { town } from '../../simulation/district/town.ts';
+import { History } from '../../visualizer/model/history.ts';
+import {
+  type Corridor,
+  corridorsOf,
+  type Way,
+} from '../../visualizer/model/time-space/corridor.ts';
+import { bandsOf, plannedBand, reachOf } from '../../visualizer/model/time-space/green-band.ts';
 import {
   greensOf,
   type Interval,
@@ -15,12 +24,7 @@ import {
   type Span,
   shownStrip,
   type Timetable,
-} from '../../journal-model/time-space/lamp-strip.ts';
-import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { Intersection, Link } from '../../protocol/district/district.ts';
-import type { Plan } from '../../protocol/district/plan.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { town } from '../../simulation/city/town.ts';
+} from '../../visualizer/model/time-space/lamp-strip.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
 import { districtNamed } from '../../visualizer/sources/districts.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';

@@ -1,11 +1,11 @@
 /** Traffic in the journal model: where vehicles are, and where they came from. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { History } from '../../journal-model/history.ts';
-import { corridorsOf } from '../../journal-model/time-space/corridor.ts';
-import { Trajectories } from '../../journal-model/time-space/trajectories.ts';
-import type { TrafficView } from '../../journal-model/traffic-view.ts';
-import { applyTraffic, driversAt } from '../../journal-model/traffic-view.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { History } from '../../visualizer/model/history.ts';
+import { corridorsOf } from '../../visualizer/model/time-space/corridor.ts';
+import { Trajectories } from '../../visualizer/model/time-space/trajectories.ts';
+import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
+import { applyTraffic, driversAt } from '../../visualizer/model/traffic-view.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
 import { districtNamed } from '../../visualizer/sources/districts.ts';
 

@@ -2,11 +2,11 @@
  * Draws the city: each district as a frame with its streets and intersections. From afar, an
  * intersection is a dot in the colour of its condition; names come as soon as there is room.
  */
-import { exceptionsOf } from '../../city/centre/condition.ts';
-import { frameOf, type Place } from '../../city/centre/layout.ts';
-import type { DistrictMap, Summary } from '../../city/messages.ts';
-import { type Camera, type Size, toPane, type Vector } from '../../journal-model/geometry.ts';
+import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
+import { frameOf, type Place } from '../../integrations/nats/centre/layout.ts';
+import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
 import { font, type Paint } from '../elements/paint.ts';
+import { type Camera, type Size, toPane, type Vector } from '../model/geometry.ts';
 import type { ShownDistrict } from './city-model.ts';
 import { ageText } from './city-text.ts';
 

@@ -3,13 +3,17 @@
  * connection is. A lost connection is opened again, and its first message has everything.
  */
 import { batch, computed, signal } from '@preact/signals';
-import type { DistrictNews } from '../../city/centre/city-state.ts';
-import { CONDITIONS, type Condition, conditionOf } from '../../city/centre/condition.ts';
-import { type Happening, withHappening } from '../../city/centre/happenings.ts';
-import { byName, layoutOf, type Place } from '../../city/centre/layout.ts';
-import type { CentreMessage } from '../../city/centre/page-messages.ts';
-import type { DistrictMap } from '../../city/messages.ts';
-import { STREAM_PATH } from '../../journal-model/stream-messages.ts';
+import type { DistrictNews } from '../../integrations/nats/centre/city-state.ts';
+import {
+  CONDITIONS,
+  type Condition,
+  conditionOf,
+} from '../../integrations/nats/centre/condition.ts';
+import { type Happening, withHappening } from '../../integrations/nats/centre/happenings.ts';
+import { byName, layoutOf, type Place } from '../../integrations/nats/centre/layout.ts';
+import type { CentreMessage } from '../../integrations/nats/centre/page-messages.ts';
+import type { DistrictMap } from '../../integrations/nats/messages.ts';
+import { STREAM_PATH } from '../model/stream-messages.ts';
 
 /** How long until a lost connection is opened again. In milliseconds. */
 const AGAIN_MS = 1_000;

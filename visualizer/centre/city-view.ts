@@ -1,9 +1,9 @@
 /** The open map of the city: its camera, its pointer and key events, and its frames. */
 import { computed, effect } from '@preact/signals';
-import { frameOf } from '../../city/centre/layout.ts';
-import type { Camera, Size, Vector } from '../../journal-model/geometry.ts';
+import { frameOf } from '../../integrations/nats/centre/layout.ts';
 import { Gestures } from '../elements/gestures.ts';
 import { type Paint, paintOf } from '../elements/paint.ts';
+import type { Camera, Size, Vector } from '../model/geometry.ts';
 import { fitted, panned, zoomed } from '../views/map/camera.ts';
 import { boxOf, drawCity, lookOf, type Scene } from './city-drawing.ts';
 import type { CityModel } from './city-model.ts';

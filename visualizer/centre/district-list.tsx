@@ -1,5 +1,5 @@
 /** All districts, the worst first: how each is, how old that is, and which plan runs there. */
-import { type Condition, troublesOf } from '../../city/centre/condition.ts';
+import { type Condition, troublesOf } from '../../integrations/nats/centre/condition.ts';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { ageText } from './city-text.ts';
 

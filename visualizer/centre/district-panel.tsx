@@ -1,8 +1,8 @@
 /** One district: its leader and plan, what is wrong, what has happened, and its intersections. */
 import { useEffect, useRef } from 'preact/hooks';
-import { exceptionsOf } from '../../city/centre/condition.ts';
-import type { Happening } from '../../city/centre/happenings.ts';
-import type { DistrictMap, Summary } from '../../city/messages.ts';
+import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
+import type { Happening } from '../../integrations/nats/centre/happenings.ts';
+import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
 import { alarmRows, alarmText, isUrgent } from '../../protocol/alarm-rows.ts';
 import { Icon } from '../elements/icon.tsx';
 import type { CityModel, ShownDistrict } from './city-model.ts';

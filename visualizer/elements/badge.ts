@@ -2,8 +2,8 @@
  * The badge of a node: its name, and by shape, word and colour its role: leader, candidate,
  * leaderless, suspended or down.
  */
-import { type NodeView, type Role, roleOf } from '../../journal-model/district-view.ts';
-import type { Vector } from '../../journal-model/geometry.ts';
+import { type NodeView, type Role, roleOf } from '../model/district-view.ts';
+import type { Vector } from '../model/geometry.ts';
 import { font, type Paint } from './paint.ts';
 
 export interface BadgeLook {

@@ -1,5 +1,5 @@
 /** Pointer, touch, wheel and key events of the map and of a chart. */
-import type { Vector } from '../../journal-model/geometry.ts';
+import type { Vector } from '../model/geometry.ts';
 
 export interface Meanings {
   readonly keys: Readonly<Record<string, () => void>>;

@@ -1,6 +1,7 @@
 /** What stands by order at this moment, with the end of each order. Absent while nothing does. */
-import { type DistrictView, standingOrders } from '../../journal-model/district-view.ts';
+
 import { orderText } from '../../protocol/cluster/order-text.ts';
+import { type DistrictView, standingOrders } from '../model/district-view.ts';
 import { endText } from '../view-model/format.ts';
 
 interface Props {

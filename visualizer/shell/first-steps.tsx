@@ -1,5 +1,5 @@
 /** What to try while nothing is selected: first of all, the loss of the leader. */
-import { leaderOf } from '../../journal-model/district-view.ts';
+import { leaderOf } from '../model/district-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 export const FirstSteps = ({ model }: { model: ViewModel }) => {

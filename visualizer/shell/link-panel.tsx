@@ -1,8 +1,8 @@
 /** Faults of one link: between the selected node and another, in both directions. */
 import { useState } from 'preact/hooks';
-import type { Action } from '../../journal-model/actions.ts';
-import type { DistrictView } from '../../journal-model/district-view.ts';
-import { isCut } from '../../journal-model/network-view.ts';
+import type { Action } from '../model/actions.ts';
+import type { DistrictView } from '../model/district-view.ts';
+import { isCut } from '../model/network-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 const SLOW_MS = 300;

@@ -4,8 +4,8 @@
  */
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import type { DistrictView } from '../../journal-model/district-view.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
+import type { DistrictView } from '../model/district-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 const FOR_S = 20;

@@ -1,13 +1,8 @@
 /** The selected node or intersection, and what can be done with it. */
-import type { Action } from '../../journal-model/actions.ts';
-import {
-  type NodeView,
-  outermost,
-  placeOf,
-  roleOf,
-  type Streets,
-} from '../../journal-model/district-view.ts';
+
 import { OrderList } from '../elements/order-list.tsx';
+import type { Action } from '../model/actions.ts';
+import { type NodeView, outermost, placeOf, roleOf, type Streets } from '../model/district-view.ts';
 import { milliseconds } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { LinkPanel } from './link-panel.tsx';

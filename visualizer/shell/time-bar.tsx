@@ -3,8 +3,8 @@
  * link.
  */
 
-import type { Note } from '../../journal-model/district-view.ts';
 import { Icon } from '../elements/icon.tsx';
+import type { Note } from '../model/district-view.ts';
 import { timeText } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 

@@ -3,8 +3,8 @@
  * shortcuts.
  */
 
-import { leaderOf, standingOrders } from '../../journal-model/district-view.ts';
 import { Icon } from '../elements/icon.tsx';
+import { leaderOf, standingOrders } from '../model/district-view.ts';
 import { cityPlan } from '../sources/city-link.ts';
 import { districtNames, isDistrictName } from '../sources/district-names.ts';
 import type { Source } from '../sources/source.ts';

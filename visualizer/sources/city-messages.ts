@@ -1,8 +1,8 @@
 /** The messages between the page and the worker that runs a city. */
 
-import type { Action } from '../../journal-model/actions.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { Action } from '../model/actions.ts';
+import type { Opening } from '../model/snapshot.ts';
 import type { DistrictName } from './district-names.ts';
 
 /**

@@ -8,18 +8,18 @@
  * lead to a moment.
  */
 
-import type { Action, ActionKind } from '../../journal-model/actions.ts';
-import { streetsOf } from '../../journal-model/district-view.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { callOf, legsOf } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
-import { type City, createCity } from '../../simulation/city/city.ts';
-import { faultNotes } from '../../simulation/city/fault-notes.ts';
-import { random } from '../../simulation/city/random.ts';
-import type { DistrictTraffic } from '../../traffic/queue-model/district-traffic.ts';
+import { type City, createCity } from '../../simulation/district/city.ts';
+import { faultNotes } from '../../simulation/district/fault-notes.ts';
+import { random } from '../../simulation/district/random.ts';
+import type { DistrictTraffic } from '../../simulation/traffic/district-traffic.ts';
+import type { Action, ActionKind } from '../model/actions.ts';
+import { streetsOf } from '../model/district-view.ts';
+import type { Opening } from '../model/snapshot.ts';
 import { Contents } from './message-contents.ts';
 
 type Concern = Parameters<ReturnType<City['place']>['stateOf']>[0];
@@ -151,7 +151,7 @@ export class CityRun {
 
   async #beginTraffic(): Promise<void> {
     const { DistrictTraffic, stamped } = await import(
-      '../../traffic/queue-model/district-traffic.ts'
+      '../../simulation/traffic/district-traffic.ts'
     );
     const life = new DistrictTraffic({
       district: this.#city.district,

@@ -6,8 +6,9 @@
  *
  * Not taken: timers in the worker, because a run could not be repeated then.
  */
-import type { Action } from '../../journal-model/actions.ts';
+
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { Action } from '../model/actions.ts';
 import { cityQuery } from './city-link.ts';
 import type { CityPlan, FromCity, PastAction, ToCity } from './city-messages.ts';
 import { districtNames } from './district-names.ts';

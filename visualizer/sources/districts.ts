@@ -4,7 +4,7 @@
  */
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { type District, withDefaults } from '../../protocol/district/whole-district.ts';
-import { town } from '../../simulation/city/town.ts';
+import { town } from '../../simulation/district/town.ts';
 import type { DistrictName } from './district-names.ts';
 
 /** Shipped districts are checked by tests, so that the page need not load the check. */

@@ -4,7 +4,7 @@
  * detectors, and why greens ended is kept beside it.
  */
 
-import type { Detector } from '../../event-log/detectors.ts';
+import type { Detector } from '../../integrations/event-log/detectors.ts';
 import {
   DETECTOR_ON,
   FORCE_OFF,
@@ -15,13 +15,13 @@ import {
   RED,
   WALK,
   YELLOW,
-} from '../../event-log/event-codes.ts';
-import type { LogEvent } from '../../event-log/log-event.ts';
-import type { EndReason, GreenEnd } from '../../journal-model/measures/green-ends.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
+} from '../../integrations/event-log/event-codes.ts';
+import type { LogEvent } from '../../integrations/event-log/log-event.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { EndReason, GreenEnd } from '../model/measures/green-ends.ts';
+import type { Opening } from '../model/snapshot.ts';
 import type { LoggedPhases } from './source.ts';
 
 const LAMPS: ReadonlyMap<number, Lamp> = new Map([

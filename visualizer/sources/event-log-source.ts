@@ -1,11 +1,11 @@
 /** Opens event logs of controllers, and the table of their detectors, from the user's files. */
-import type { Detector } from '../../event-log/detectors.ts';
-import { detectorsIn } from '../../event-log/formats/detector-table.ts';
-import { readerFor } from '../../event-log/formats/log-format.ts';
-import type { LogSource } from '../../event-log/formats/log-source.ts';
-import { inProvenOrder } from '../../event-log/formats/proven-order.ts';
-import { LogError } from '../../event-log/log-error.ts';
-import { compareEvents, type LogEvent } from '../../event-log/log-event.ts';
+import type { Detector } from '../../integrations/event-log/detectors.ts';
+import { detectorsIn } from '../../integrations/event-log/formats/detector-table.ts';
+import { readerFor } from '../../integrations/event-log/formats/log-format.ts';
+import type { LogSource } from '../../integrations/event-log/formats/log-source.ts';
+import { inProvenOrder } from '../../integrations/event-log/formats/proven-order.ts';
+import { LogError } from '../../integrations/event-log/log-error.ts';
+import { compareEvents, type LogEvent } from '../../integrations/event-log/log-event.ts';
 import { journalOfLog } from './event-log-journal.ts';
 import { FileSource } from './file-source.ts';
 

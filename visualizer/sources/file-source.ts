@@ -4,10 +4,10 @@
  * them.
  */
 
-import { applyLine } from '../../journal-model/apply-line.ts';
-import { emptyView, type Streets } from '../../journal-model/district-view.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { applyLine } from '../model/apply-line.ts';
+import { emptyView, type Streets } from '../model/district-view.ts';
+import type { Opening } from '../model/snapshot.ts';
 import type { LoggedPhases, Source, SourceListener } from './source.ts';
 
 /** The largest file that a page can hold. In bytes. */

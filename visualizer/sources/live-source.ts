@@ -2,12 +2,8 @@
  * A live district, streamed by `greenwave up` or `greenwave watch`. A lost connection is opened
  * again, and the server's new snapshot replaces everything before.
  */
-import type { Action, ActionKind } from '../../journal-model/actions.ts';
-import {
-  type PageMessage,
-  type ServerMessage,
-  STREAM_PATH,
-} from '../../journal-model/stream-messages.ts';
+import type { Action, ActionKind } from '../model/actions.ts';
+import { type PageMessage, type ServerMessage, STREAM_PATH } from '../model/stream-messages.ts';
 import type { Source, SourceListener } from './source.ts';
 
 /** How long until a lost connection is opened again. In milliseconds. */

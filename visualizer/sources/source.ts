@@ -1,10 +1,10 @@
 /** The interface of a source of journal lines: a city in the page, a live district, or a file. */
 
-import type { Action, ActionKind } from '../../journal-model/actions.ts';
-import type { GreenEnd } from '../../journal-model/measures/green-ends.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { Action, ActionKind } from '../model/actions.ts';
+import type { GreenEnd } from '../model/measures/green-ends.ts';
+import type { Opening } from '../model/snapshot.ts';
 
 export type Link =
   | { readonly state: 'connecting' | 'open' | 'ended' }

@@ -7,11 +7,11 @@
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
-import type { Action } from '../../journal-model/actions.ts';
-import type { DistrictView } from '../../journal-model/district-view.ts';
-import { History } from '../../journal-model/history.ts';
-import type { Opening } from '../../journal-model/snapshot.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { Action } from '../model/actions.ts';
+import type { DistrictView } from '../model/district-view.ts';
+import { History } from '../model/history.ts';
+import type { Opening } from '../model/snapshot.ts';
 import type { Link, Source, SourceListener } from '../sources/source.ts';
 
 /** An instant of the journal, and the district at that instant. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createActor, createMachine, raise } from 'xstate';
 import { schedulerOn } from '../../../actors/bus/delayed-events.ts';
-import { VirtualClock } from '../../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 
 const machine = createMachine({
   initial: 'waiting',

@@ -7,7 +7,7 @@ import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, Heard, Message } from '../../../protocol/cluster/event.ts';
 import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
-import { VirtualClock } from '../../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/memory.ts';
 import type { Port } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';

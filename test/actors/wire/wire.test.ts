@@ -4,7 +4,7 @@ import { createActor } from 'xstate';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Emitted, type Heard } from '../../../protocol/cluster/event.ts';
-import { VirtualClock } from '../../../simulation/city/virtual-clock.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { DATAGRAM_BYTES_MAX, type Port } from '../../../transport/transport.ts';
 import { settle } from '../town.ts';
 

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { answer, ask } from '../../../bin/nats/answers.ts';
+import { answer, ask } from '../../../integrations/nats/client/answers.ts';
 import { keyring } from '../../transport/keys.ts';
 import { Bench } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';

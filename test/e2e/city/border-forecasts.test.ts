@@ -1,8 +1,8 @@
 /** Two districts of real processes, with simulated traffic, tell each other which vehicles come. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
+import { splitCity } from '../../../integrations/nats/split/split-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { splitCity } from '../../../traffic/city/split-city.ts';
 import { Bench, discoveryPort } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 

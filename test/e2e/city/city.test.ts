@@ -1,7 +1,7 @@
 /** A district of real processes tells its city how it is, through a real NATS server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { CityEvent, LogPart, Summary } from '../../../city/messages.ts';
-import { streamsOf } from '../../../city/subjects.ts';
+import type { CityEvent, LogPart, Summary } from '../../../integrations/nats/messages.ts';
+import { streamsOf } from '../../../integrations/nats/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type Running, startDistrict } from '../district.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';

@@ -1,6 +1,6 @@
 /** NATS servers by the configuration files of docs/city.md, on ports and in folders of a test. */
 import { mkdirSync } from 'node:fs';
-import { NatsServer } from '../../../bench/city/nats-server.ts';
+import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import type { Bench } from '../processes.ts';
 
 interface Places {

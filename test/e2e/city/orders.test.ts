@@ -4,10 +4,10 @@
  */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ask } from '../../../bin/nats/answers.ts';
-import { makeKeys } from '../../../bin/operator/key.ts';
-import { makeLimitedKey } from '../../../bin/operator/limited-key.ts';
-import { subjectsOf, tokenOf } from '../../../city/subjects.ts';
+import { makeKeys } from '../../../cli/commands/key.ts';
+import { makeLimitedKey } from '../../../cli/commands/limited-key.ts';
+import { ask } from '../../../integrations/nats/client/answers.ts';
+import { subjectsOf, tokenOf } from '../../../integrations/nats/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type Running, startDistrict } from '../district.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';

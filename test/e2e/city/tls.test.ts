@@ -1,11 +1,11 @@
 /** Districts and people reach the centre over TLS, with the configuration files of docs/city.md. */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, expect, test } from 'vitest';
-import type { NatsServer } from '../../../bench/city/nats-server.ts';
-import { freePorts } from '../../../bench/processes/scratch.ts';
-import { StreamEngine } from '../../../bin/city/stream-engine.ts';
-import { summary } from '../../city/centre/told.ts';
+import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
+import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
+import { freePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
+import { summary } from '../../integrations/nats/centre/told.ts';
 import { Bench } from '../processes.ts';
 import { hasOpenssl, ownCertificate } from '../rsmp/certificates.ts';
 import { manualServer } from './manual-server.ts';

@@ -2,15 +2,15 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { LogEvent } from '../../../event-log/log-event.ts';
-import { asEconolite } from '../../event-log/log-writers.ts';
+import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
+import { asEconolite } from '../../integrations/event-log/log-writers.ts';
 import { ROOT } from '../../source-text.ts';
 import { Bench } from '../processes.ts';
 
 const bench = new Bench();
 afterAll(() => bench.clear());
 for (const name of ['main-street.csv', 'detectors.csv']) {
-  copyFileSync(join(ROOT, 'docs/event-log', name), bench.path(name));
+  copyFileSync(join(ROOT, 'examples/event-log', name), bench.path(name));
 }
 
 const measures = async (line: string, code = 0) => {

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys } from '../../../bin/operator/key.ts';
+import { makeKeys } from '../../../cli/commands/key.ts';
 import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort } from '../processes.ts';
 

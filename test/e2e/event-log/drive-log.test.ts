@@ -3,21 +3,26 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { drive } from '../../../bin/sumo/drive-run.ts';
-import { districtOf } from '../../../bin/sumo/driven-district.ts';
-import { DETECTOR_OFF, DETECTOR_ON, GREEN, GREEN_END } from '../../../event-log/event-codes.ts';
-import { readDetectors } from '../../../event-log/files/detector-file.ts';
-import { eventsInOrder } from '../../../event-log/files/events-in-order.ts';
-import { survey } from '../../../event-log/files/survey.ts';
-import type { LogEvent } from '../../../event-log/log-event.ts';
-import { arrivalOnGreen } from '../../../event-log/measures/arrival-on-green.ts';
-import type { Row } from '../../../event-log/measures/measure.ts';
-import { readScenario } from '../../../traffic/sumo/scenario.ts';
+import {
+  DETECTOR_OFF,
+  DETECTOR_ON,
+  GREEN,
+  GREEN_END,
+} from '../../../integrations/event-log/event-codes.ts';
+import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
+import { eventsInOrder } from '../../../integrations/event-log/files/events-in-order.ts';
+import { survey } from '../../../integrations/event-log/files/survey.ts';
+import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
+import { arrivalOnGreen } from '../../../integrations/event-log/measures/arrival-on-green.ts';
+import type { Row } from '../../../integrations/event-log/measures/measure.ts';
+import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
+import { districtOf } from '../../../integrations/sumo/drive/driven-district.ts';
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import {
   isInstalled,
   makeSmallTown,
   tellSumoLeftOut,
-} from '../../traffic/queue-model/small-town.ts';
+} from '../../simulation/traffic/small-town.ts';
 
 tellSumoLeftOut('that event logs of SUMO agree with what a run counts');
 

@@ -7,11 +7,11 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { request } from 'node:http';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { GREEN } from '../../../event-log/event-codes.ts';
-import { cabinetFile } from '../../../event-log/files/cabinet-files.ts';
+import { GREEN } from '../../../integrations/event-log/event-codes.ts';
+import { cabinetFile } from '../../../integrations/event-log/files/cabinet-files.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
-import { readWritten } from '../../event-log/written-log.ts';
+import { readWritten } from '../../integrations/event-log/written-log.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';
 
 let bench: Bench;

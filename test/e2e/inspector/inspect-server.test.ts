@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type WebSocket from 'ws';
-import { InspectorServer, type News } from '../../../bin/inspector/server.ts';
+import { InspectorServer, type News } from '../../../integrations/inspector/server.ts';
 import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
 import { opened, Receiver, refusedBy, type ToldOf } from './inspector-receiver.ts';
 

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { prometheus } from '../../bin/metrics/prometheus-tools.ts';
+import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';

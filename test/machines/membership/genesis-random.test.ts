@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { genesisMachine } from '../../../machines/membership/genesis.ts';
 import type { Emitted, Message, Write } from '../../../protocol/cluster/event.ts';
-import { random } from '../../../simulation/city/random.ts';
+import { random } from '../../../simulation/district/random.ts';
 import { applyWrite, type Disk, recover } from '../../../simulation/model-checker/disk-model.ts';
 import { heard, Play } from '../play.ts';
 import { input, settled, sighted } from './genesis-fixtures.ts';

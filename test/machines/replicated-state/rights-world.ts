@@ -9,7 +9,7 @@ import type * as DistrictState from '../../../machines/replicated-state/apply-co
 import type * as Rights from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
-import { type Random, random } from '../../../simulation/city/random.ts';
+import { type Random, random } from '../../../simulation/district/random.ts';
 import { admissions, admit, Clock, INTERSECTION, isTogether, NODES } from './rights-place.ts';
 
 export interface House {

@@ -4,7 +4,7 @@ import { demandMachine } from '../../../machines/shared-intersection/demand.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { town } from '../../../simulation/district/town.ts';
 import { only, Play, sent } from '../play.ts';
 import { isPlain } from '../table.ts';
 import { committed, crossing, timing } from './four-node-intersection.ts';

@@ -6,7 +6,7 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval, RightOfWay, Timescale } from '../../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
 
 export const timing = lan();
 /** Groups N, E, S, W and a crossing `walk`; stages `ns`, with the crossing, and `ew`. */

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { holderMachine } from '../../../machines/shared-intersection/holder.ts';
 import type { Emitted, Show } from '../../../protocol/cluster/event.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { town } from '../../../simulation/district/town.ts';
 import { only, Play } from '../play.ts';
 import { isPlain } from '../table.ts';
 import {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { witnessMachine } from '../../../machines/shared-intersection/witness.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { town } from '../../../simulation/district/town.ts';
 import { Play, sent } from '../play.ts';
 import { isPlain } from '../table.ts';
 import { committed, crossing } from './four-node-intersection.ts';

@@ -1,5 +1,5 @@
 /**
- * What can be said of signals ahead, and what cannot. `test/bench/forecasts.test.ts` compares
+ * What can be said of signals ahead, and what cannot. `test/tools/forecasts.test.ts` compares
  * forecasts with what lamps then do.
  */
 import { describe, expect, test } from 'vitest';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeKeys } from '../../../bin/operator/key.ts';
+import { makeKeys } from '../../../cli/commands/key.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';

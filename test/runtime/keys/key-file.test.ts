@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeKeys, repair, rotate } from '../../../bin/operator/key.ts';
+import { makeKeys, repair, rotate } from '../../../cli/commands/key.ts';
 import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, followKeyFile, keyringOf } from '../../../runtime/keys/keyring.ts';
 import { Keyring } from '../../../transport/keyring.ts';

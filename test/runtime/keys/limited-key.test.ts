@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys, rotate } from '../../../bin/operator/key.ts';
-import { makeLimitedKey } from '../../../bin/operator/limited-key.ts';
+import { makeKeys, rotate } from '../../../cli/commands/key.ts';
+import { makeLimitedKey } from '../../../cli/commands/limited-key.ts';
 import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
 import { assertOperatorOf, noteOperators } from '../../../runtime/store/operator-key-pin.ts';

@@ -10,8 +10,8 @@ import type { Command, Entry, State } from '../../../protocol/cluster/log-comman
 import { lan } from '../../../protocol/district/timing.ts';
 import type { ObservedNode } from '../../../simulation/checks/group-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
-import { createCity } from '../../../simulation/city/city.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { createCity } from '../../../simulation/district/city.ts';
+import { town } from '../../../simulation/district/town.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,

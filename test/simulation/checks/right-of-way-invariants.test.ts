@@ -8,7 +8,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { ObservedNode } from '../../../simulation/checks/group-record.ts';
 import { Invariants } from '../../../simulation/checks/invariants.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
 
 const DARK_MS = 4_250;
 

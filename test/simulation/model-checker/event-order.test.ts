@@ -13,7 +13,7 @@ import { type AnyActorLogic, createActor, createMachine, fromCallback } from 'xs
 import { busActor, createBusQueue, routingTableOf } from '../../../actors/bus/bus.ts';
 import type { BusEvent, Emitted, Heard, Write } from '../../../protocol/cluster/event.ts';
 import { canonicalText } from '../../../simulation/canonical-text.ts';
-import { type Random, random } from '../../../simulation/city/random.ts';
+import { type Random, random } from '../../../simulation/district/random.ts';
 import type { Envelope } from '../../../simulation/model-checker/envelope.ts';
 import { admitOf, replicaModel } from '../../../simulation/model-checker/models/replica.ts';
 import {

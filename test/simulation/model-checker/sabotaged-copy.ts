@@ -26,7 +26,7 @@ export interface Sabotage {
 }
 
 const COPIED = ['machines', 'actors', 'simulation', 'cabinet'];
-const LINKED = ['protocol', 'stepper', 'transport', 'traffic', 'event-log', 'rsmp'];
+const LINKED = ['protocol', 'transport'];
 /** Inside the project, because packages are resolved from there. Git ignores it. */
 const WORKSHOP = join(ROOT, '.greenwave', 'sabotage');
 

@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
-import { type Sharers, sharedTown } from '../../../simulation/city/shared-town.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Sharers, sharedTown } from '../../../simulation/district/shared-town.ts';
+import { town } from '../../../simulation/district/town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from '../scenarios/shared-cities.ts';
 

@@ -7,7 +7,7 @@ import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
 import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,

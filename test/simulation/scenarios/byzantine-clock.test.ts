@@ -5,8 +5,8 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/city/city.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
+import { createCity } from '../../../simulation/district/city.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 import { LIT_MS } from './shared-cities.ts';

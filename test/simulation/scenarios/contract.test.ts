@@ -9,9 +9,9 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { type City, type CityOptions, createCity } from '../../../simulation/city/city.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { type City, type CityOptions, createCity } from '../../../simulation/district/city.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { town } from '../../../simulation/district/town.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,

@@ -14,7 +14,7 @@ import {
   type MessageType,
 } from '../../../protocol/cluster/event.ts';
 import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
-import type { City } from '../../../simulation/city/city.ts';
+import type { City } from '../../../simulation/district/city.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/city/city.ts';
+import { createCity } from '../../../simulation/district/city.ts';
 import { keyring } from '../../transport/keys.ts';
 
 const factsOf = (lines: readonly JournalLine[]) =>

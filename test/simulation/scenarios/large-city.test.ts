@@ -8,7 +8,7 @@
 import { expect, test } from 'vitest';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/city/city.ts';
+import { createCity } from '../../../simulation/district/city.ts';
 import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { recovered } from '../../../runtime/store/new-group.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 import { lastCommitted, whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 

@@ -5,12 +5,12 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { quantile } from '../../../bin/command-line/durations.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { quantile } from '../../../runtime/durations.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

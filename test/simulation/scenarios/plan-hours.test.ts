@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
-import { createCity } from '../../../simulation/city/city.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { createCity } from '../../../simulation/district/city.ts';
+import { town } from '../../../simulation/district/town.ts';
 
 const MINUTE_MS = 60_000;
 

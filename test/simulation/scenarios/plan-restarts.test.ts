@@ -5,7 +5,7 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { createCity } from '../../../simulation/city/city.ts';
+import { createCity } from '../../../simulation/district/city.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 

@@ -3,7 +3,7 @@
  * schedules.
  */
 import { expect, test } from 'vitest';
-import { totalOf } from '../../../bin/verify/simulate.ts';
+import { totalOf } from '../../../cli/commands/simulate.ts';
 import { drawSchedule } from '../../../simulation/scenarios/fault-schedule.ts';
 import { faultsOf, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { shrink } from '../../../simulation/scenarios/shrink.ts';

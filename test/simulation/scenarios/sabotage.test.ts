@@ -6,7 +6,7 @@
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
-import type * as Cities from '../../../simulation/city/city.ts';
+import type * as Cities from '../../../simulation/district/city.ts';
 import type * as Simulate from '../../../simulation/scenarios/run-seed.ts';
 import type * as Loads from '../../../simulation/scenarios/workload.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
@@ -26,7 +26,7 @@ const sabotaged = (sabotage: Sabotage): Copy => {
  * returned.
  */
 const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number> => {
-  const { createCity } = (await load('simulation/city/city.ts')) as typeof Cities;
+  const { createCity } = (await load('simulation/district/city.ts')) as typeof Cities;
   const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
   const city = createCity({ seed: 7, district: 3 });
   city.start();
@@ -78,7 +78,7 @@ test('a voter that checks again and again without a pause is detected soon', asy
     by: 'if (place < 0) return line.length + 1;',
   };
   const lose = async ({ load }: Pick<Copy, 'load'>) => {
-    const { createCity } = (await load('simulation/city/city.ts')) as typeof Cities;
+    const { createCity } = (await load('simulation/district/city.ts')) as typeof Cities;
     const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
     const city = createCity({ seed: 8, district: 3 });
     city.start();

@@ -1,8 +1,8 @@
 /** The classic scenarios, each with a golden journal to read. */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
-import { town } from '../../../simulation/city/town.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { town } from '../../../simulation/district/town.ts';
 import {
   lastCommitted,
   progressOf,

@@ -5,8 +5,8 @@
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type * as Cities from '../../../simulation/city/city.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
+import type * as Cities from '../../../simulation/district/city.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 type CityModule = Pick<typeof Cities, 'createCity'>;

@@ -10,7 +10,7 @@
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
-import type * as Cities from '../../../simulation/city/city.ts';
+import type * as Cities from '../../../simulation/district/city.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
 import { callsAndLeaderChanges, lateGreen, separateGroups, skewClocks } from './shared-cities.ts';
 
@@ -27,7 +27,7 @@ const sabotaged = (sabotage: Sabotage): Copy => {
 type Run = (cityModule: typeof Cities) => Promise<Cities.City>;
 
 const ran = async ({ load }: Pick<Copy, 'load'>, run: Run): Promise<Cities.City> =>
-  run((await load('simulation/city/city.ts')) as typeof Cities);
+  run((await load('simulation/district/city.ts')) as typeof Cities);
 
 const apart: Run = async (cityModule) => {
   const { city } = await separateGroups(cityModule);

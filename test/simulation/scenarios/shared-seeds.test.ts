@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { drawSharers, sharedTown } from '../../../simulation/city/shared-town.ts';
+import { drawSharers, sharedTown } from '../../../simulation/district/shared-town.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 const MINUTES = 4;

@@ -7,8 +7,8 @@ import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { type GrantRights, tailMs } from '../../../machines/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
-import { type Sharers, sharedTown } from '../../../simulation/city/shared-town.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Sharers, sharedTown } from '../../../simulation/district/shared-town.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS, separateGroups } from './shared-cities.ts';
 

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
 import { progressOf, whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 

@@ -3,11 +3,11 @@
  * when they resume.
  */
 import { expect, test } from 'vitest';
-import { type City, createCity } from '../../../simulation/city/city.ts';
-import { sharedTown } from '../../../simulation/city/shared-town.ts';
-import { EventLoop, HostClock } from '../../../simulation/city/simulated-host.ts';
-import { town } from '../../../simulation/city/town.ts';
-import { VirtualClock } from '../../../simulation/city/virtual-clock.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
+import { town } from '../../../simulation/district/town.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 
 test('a suspended clock continues from where it stood, and so do its timers', () => {

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
 import type { Store } from '../../../actors/storage.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 const COPY = 'copy';

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../../simulation/city/city.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 /** Lets time pass although the invariants notice the loss. */

@@ -1,13 +1,13 @@
 /** The page of the centre in a real browser, with a small city that tells all through a real server. */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { NatsServer } from '../../../bench/city/nats-server.ts';
-import { SimulatedCity } from '../../../bench/city/simulated-city.ts';
-import { freePorts } from '../../../bench/processes/scratch.ts';
-import { StreamEngine } from '../../../bin/city/stream-engine.ts';
-import { event, summary } from '../../city/centre/told.ts';
+import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
+import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
+import { SimulatedCity } from '../../../tools/bench/city/simulated-city.ts';
+import { freePorts } from '../../../tools/bench/processes/scratch.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
 import { Bench } from '../../e2e/processes.ts';
+import { event, summary } from '../../integrations/nats/centre/told.ts';
 import { open, Stage } from './chromium.ts';
 
 const DISTRICTS = 7;

@@ -1,7 +1,7 @@
 /** Helpers for tests of the page in a real Chromium. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
-import { launch, type Site, serveStatic } from '../../../bench/browser.ts';
+import { launch, type Site, serveStatic } from '../../../tools/bench/browser.ts';
 
 /** Generous, because test machines are busy and every wait ends as soon as its condition holds. */
 export const WAIT_MS = 40_000;

@@ -2,7 +2,10 @@
 import { gzipSync } from 'node:zlib';
 import type { Response } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { econoliteBytes, econoliteHeader } from '../../../event-log/writing/econolite-bytes.ts';
+import {
+  econoliteBytes,
+  econoliteHeader,
+} from '../../../integrations/event-log/writing/econolite-bytes.ts';
 import { intersectionsShown, leaderShown, open, rewindTo, Stage } from './chromium.ts';
 
 /** Everything that is loaded until a city runs, gzipped. In bytes. */
@@ -242,7 +245,7 @@ test('event logs of a controller are shown with the detectors that are opened wi
   timeout: 60_000,
 }, async () => {
   const { page, troubles } = await open(stage.browser, stage.url);
-  const files = ['main-street', 'detectors'].map((name) => `docs/event-log/${name}.csv`);
+  const files = ['main-street', 'detectors'].map((name) => `examples/event-log/${name}.csv`);
   await page.locator('input[type=file]').setInputFiles(files);
   const phase = page.locator('[data-approach="signal group 2"]');
   await phase.locator('.arrival.good').first().waitFor();

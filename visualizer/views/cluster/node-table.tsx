@@ -1,12 +1,7 @@
 /** The table of nodes: the state of each, and how its peers see it. */
 
-import {
-  type DistrictView,
-  leaderOf,
-  type NodeView,
-  roleOf,
-} from '../../../journal-model/district-view.ts';
 import { signOf } from '../../elements/badge.ts';
+import { type DistrictView, leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
 import { bytesText, milliseconds } from '../../view-model/format.ts';
 import type { Moment, ViewModel } from '../../view-model/view-model.ts';
 import { suspicionLevelsAt } from './suspicion-level.ts';

@@ -1,6 +1,6 @@
 /** The notable events up to the moment, the latest first. A click goes to the event. */
 import { useState } from 'preact/hooks';
-import type { NoteKind } from '../../../journal-model/district-view.ts';
+import type { NoteKind } from '../../model/district-view.ts';
 import { timeText } from '../../view-model/format.ts';
 import type { Moment, ViewModel } from '../../view-model/view-model.ts';
 

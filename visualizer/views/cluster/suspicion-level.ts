@@ -3,9 +3,9 @@
  * arithmetic of the node's own detector (`machines/membership/phi-accrual.ts`).
  */
 
-import { type DistrictView, leaderOf } from '../../../journal-model/district-view.ts';
-import type { History } from '../../../journal-model/history.ts';
 import { arrivalsOf, phiAfter } from '../../../machines/membership/phi-accrual.ts';
+import { type DistrictView, leaderOf } from '../../model/district-view.ts';
+import type { History } from '../../model/history.ts';
 
 /** How far back heartbeats are read. In milliseconds and lines. */
 const WINDOW_MS = 15_000;

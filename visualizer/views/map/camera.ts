@@ -1,5 +1,5 @@
 /** The visible part of the map: the point in the middle, and the scale. */
-import type { Camera, Size, Vector } from '../../../journal-model/geometry.ts';
+import type { Camera, Size, Vector } from '../../model/geometry.ts';
 
 const SCALE_MIN = 0.005;
 const SCALE_MAX = 8;

@@ -3,9 +3,9 @@
  * with the delay on slow links.
  */
 
-import { type Crossing, direction, toPane, type Vector } from '../../../journal-model/geometry.ts';
-import { isCut } from '../../../journal-model/network-view.ts';
 import { font, type Paint } from '../../elements/paint.ts';
+import { type Crossing, direction, toPane, type Vector } from '../../model/geometry.ts';
+import { isCut } from '../../model/network-view.ts';
 import type { Moment } from '../../view-model/view-model.ts';
 import type { Look } from './draw.ts';
 import type { Scene } from './scene.ts';

@@ -3,7 +3,9 @@
  * Signals are larger than in reality, as large as the distance between intersections allows.
  */
 
-import { leaderOf, type NodeView, roleOf } from '../../../journal-model/district-view.ts';
+import { drawBadge } from '../../elements/badge.ts';
+import { font, type Paint } from '../../elements/paint.ts';
+import { leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
 import {
   type Camera,
   type Crossing,
@@ -11,10 +13,8 @@ import {
   type Size,
   toPane,
   type Vector,
-} from '../../../journal-model/geometry.ts';
-import { lampsOf } from '../../../journal-model/inferred-lamps.ts';
-import { drawBadge } from '../../elements/badge.ts';
-import { font, type Paint } from '../../elements/paint.ts';
+} from '../../model/geometry.ts';
+import { lampsOf } from '../../model/inferred-lamps.ts';
 import type { Moment, Selection } from '../../view-model/view-model.ts';
 import { drawLamp, isOn, lampColour } from './lamp-shape.ts';
 import { drawMessages } from './messages.ts';

@@ -3,9 +3,9 @@
  * green, ▲ amber, ■ red. Flashing lamps are hollow, and blink. The terminal uses the same shapes.
  */
 
-import type { Vector } from '../../../journal-model/geometry.ts';
 import { isFlashing, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Paint } from '../../elements/paint.ts';
+import type { Vector } from '../../model/geometry.ts';
 
 /** The period of flashing, half of it on. In milliseconds. */
 const FLASH_MS = 1000;

@@ -2,9 +2,10 @@
  * Recent messages on the map, as lines from sender to receiver that fade away. Only elections,
  * cluster bootstrap and replication are drawn, because heartbeats would hide them.
  */
-import { toPane } from '../../../journal-model/geometry.ts';
+
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Paint } from '../../elements/paint.ts';
+import { toPane } from '../../model/geometry.ts';
 import type { Look } from './draw.ts';
 
 /** How long a message is visible. In milliseconds of the journal. */

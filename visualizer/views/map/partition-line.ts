@@ -1,6 +1,6 @@
 /** The line that a user draws across the map to partition the network. */
 
-import { type Camera, type Size, toPane, type Vector } from '../../../journal-model/geometry.ts';
+import { type Camera, type Size, toPane, type Vector } from '../../model/geometry.ts';
 import type { Scene } from './scene.ts';
 
 /**

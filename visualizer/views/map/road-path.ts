@@ -5,6 +5,7 @@
  * stop line. In pixels.
  */
 
+import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
 import {
   type Camera,
   direction,
@@ -12,9 +13,8 @@ import {
   STOP,
   toPane,
   type Vector,
-} from '../../../journal-model/geometry.ts';
-import { BEGINNING } from '../../../journal-model/traffic-view.ts';
-import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
+} from '../../model/geometry.ts';
+import { BEGINNING } from '../../model/traffic-view.ts';
 import type { Scene } from './scene.ts';
 
 /** The distance of exits from the centre, in radii of the intersection. */

@@ -3,10 +3,10 @@
  * signals may be without touching their neighbours.
  */
 
-import type { Streets } from '../../../journal-model/district-view.ts';
-import { type Crossing, crossingsOf } from '../../../journal-model/geometry.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Streets } from '../../model/district-view.ts';
+import { type Crossing, crossingsOf } from '../../model/geometry.ts';
 
 export interface Street {
   readonly from: Crossing;

@@ -1,16 +1,16 @@
 /** An open map: its camera, its pointer and key events, and its frames. */
 import { effect } from '@preact/signals';
-import type { Streets } from '../../../journal-model/district-view.ts';
+import { isFlashing } from '../../../protocol/cabinet/lamp.ts';
+import { Gestures } from '../../elements/gestures.ts';
+import { type Paint, paintOf } from '../../elements/paint.ts';
+import type { Streets } from '../../model/district-view.ts';
 import {
   type Camera,
   type Crossing,
   type Size,
   toPane,
   type Vector,
-} from '../../../journal-model/geometry.ts';
-import { isFlashing } from '../../../protocol/cabinet/lamp.ts';
-import { Gestures } from '../../elements/gestures.ts';
-import { type Paint, paintOf } from '../../elements/paint.ts';
+} from '../../model/geometry.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { fitted, panned, zoomed } from './camera.ts';
 import { draw, measuresOf } from './draw.ts';

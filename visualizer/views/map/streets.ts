@@ -1,6 +1,7 @@
 /** Draws the streets as grey bands, also those that lead out of the district. */
-import { STOP, toPane } from '../../../journal-model/geometry.ts';
+
 import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
+import { STOP, toPane } from '../../model/geometry.ts';
 import type { Look } from './draw.ts';
 
 /** The length of the roads at the edge; 0 without traffic. In metres. */

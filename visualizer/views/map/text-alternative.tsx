@@ -1,8 +1,8 @@
 /** The map as text, for screen readers: each intersection with its nodes and lamps. */
 
-import { placeOf, roleOf } from '../../../journal-model/district-view.ts';
-import { lampsOf } from '../../../journal-model/inferred-lamps.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { placeOf, roleOf } from '../../model/district-view.ts';
+import { lampsOf } from '../../model/inferred-lamps.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 
 export const MapText = ({ model }: PaneProps) => {

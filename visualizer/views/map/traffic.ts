@@ -2,7 +2,7 @@
  * Draws a bar for each vehicle, blue when it drives and orange when it stands. So a queue is a row
  * of orange bars behind its stop line.
  */
-import { type Driver, driversAt } from '../../../journal-model/traffic-view.ts';
+import { type Driver, driversAt } from '../../model/traffic-view.ts';
 import type { Look } from './draw.ts';
 import { crossing, pathOf, type RoadPath, type Seen } from './road-path.ts';
 

@@ -3,13 +3,10 @@
  * the delay. A click goes to that instant.
  */
 import { useRef } from 'preact/hooks';
-import {
-  type ApproachMeasures,
-  meanOf,
-} from '../../../journal-model/measures/approach-measures.ts';
-import type { Approach } from '../../../journal-model/measures/approaches.ts';
-import type { Span } from '../../../journal-model/time-space/lamp-strip.ts';
 import { useSize } from '../../elements/use-size.ts';
+import { type ApproachMeasures, meanOf } from '../../model/measures/approach-measures.ts';
+import type { Approach } from '../../model/measures/approaches.ts';
+import type { Span } from '../../model/time-space/lamp-strip.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { type Frame, scaleOf, TimeAxis } from '../time-space/axis.tsx';
 

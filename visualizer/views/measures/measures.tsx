@@ -3,15 +3,15 @@
  * coordination diagram, the length of its greens, and the delay of its vehicles.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { placeOf } from '../../../journal-model/district-view.ts';
-import { measuresOf } from '../../../journal-model/measures/approach-measures.ts';
-import { approachesOf } from '../../../journal-model/measures/approaches.ts';
-import { GreenEnds, reasonOf } from '../../../journal-model/measures/green-ends.ts';
-import { Passages } from '../../../journal-model/measures/passages.ts';
-import { greensOf, type Span, shownStrip } from '../../../journal-model/time-space/lamp-strip.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { CountChoice } from '../../elements/count-choice.tsx';
+import { placeOf } from '../../model/district-view.ts';
+import { measuresOf } from '../../model/measures/approach-measures.ts';
+import { approachesOf } from '../../model/measures/approaches.ts';
+import { GreenEnds, reasonOf } from '../../model/measures/green-ends.ts';
+import { Passages } from '../../model/measures/passages.ts';
+import { greensOf, type Span, shownStrip } from '../../model/time-space/lamp-strip.ts';
 import type { Moment, PaneProps } from '../../view-model/view-model.ts';
 import { LampRecording } from '../time-space/lamp-recording.ts';
 import { ApproachCard } from './approach-card.tsx';

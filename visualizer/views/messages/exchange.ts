@@ -3,8 +3,8 @@
  * received it twice, and who never did.
  */
 
-import type { DistrictView } from '../../../journal-model/district-view.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { DistrictView } from '../../model/district-view.ts';
 import { type Presence, presenceOf } from './presence.ts';
 
 /**

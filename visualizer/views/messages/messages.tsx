@@ -4,8 +4,8 @@
  */
 import { signal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { leaderOf } from '../../../journal-model/district-view.ts';
 import { useSize } from '../../elements/use-size.ts';
+import { leaderOf } from '../../model/district-view.ts';
 import { timeText } from '../../view-model/format.ts';
 import type { Moment, PaneProps } from '../../view-model/view-model.ts';
 import { Details, exchangeNamed } from './details.tsx';

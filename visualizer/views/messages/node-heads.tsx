@@ -1,7 +1,7 @@
 /** The name and role of each node, above its lifeline. */
 
-import { type DistrictView, leaderOf } from '../../../journal-model/district-view.ts';
 import { signOf } from '../../elements/badge.ts';
+import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import type { Scene } from './scene.ts';
 import type { Frame } from './sequence.tsx';

@@ -3,9 +3,9 @@
  * the times of starts and ends.
  */
 
-import type { DistrictView } from '../../../journal-model/district-view.ts';
-import { readFaultNote } from '../../../journal-model/fault-notes.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { DistrictView } from '../../model/district-view.ts';
+import { readFaultNote } from '../../model/fault-notes.ts';
 
 export interface Turn {
   readonly node: string;

@@ -1,7 +1,7 @@
 /** What the sequence diagram shows at a moment: nodes, messages and their positions. */
 
-import { type DistrictView, leaderOf } from '../../../journal-model/district-view.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { Moment } from '../../view-model/view-model.ts';
 import { chainOf, effectsOf } from './chain.ts';
 import { countsOf, type Exchange, exchangesOf } from './exchange.ts';

@@ -1,6 +1,6 @@
 /** The choice of a node and a machine: a list of all machines with their present states. */
 import type { Signal } from '@preact/signals';
-import type { DistrictView } from '../../../journal-model/district-view.ts';
+import type { DistrictView } from '../../model/district-view.ts';
 import type { Chart } from './chart.ts';
 import { valueText } from './implementation-names.ts';
 

@@ -3,9 +3,9 @@
  * it.
  */
 
-import type { DistrictView } from '../../../journal-model/district-view.ts';
-import type { History } from '../../../journal-model/history.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { DistrictView } from '../../model/district-view.ts';
+import type { History } from '../../model/history.ts';
 import { takenBetween } from './activity.ts';
 import { type Chart, type ChartTransition, eventsOf } from './chart.ts';
 

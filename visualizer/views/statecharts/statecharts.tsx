@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { leaderOf } from '../../../journal-model/district-view.ts';
+import { leaderOf } from '../../model/district-view.ts';
 import type { Moment, PaneProps } from '../../view-model/view-model.ts';
 import { activeIn } from './activity.ts';
 import { charts } from './all-charts.ts';

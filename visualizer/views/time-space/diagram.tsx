@@ -3,12 +3,12 @@
  * leads upwards has its strips above the line of each intersection, the other one below.
  */
 
-import type { DistrictView } from '../../../journal-model/district-view.ts';
-import type { Corridor } from '../../../journal-model/time-space/corridor.ts';
-import type { Lines } from '../../../journal-model/time-space/trajectories.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Size } from '../../elements/use-size.ts';
+import type { DistrictView } from '../../model/district-view.ts';
+import type { Corridor } from '../../model/time-space/corridor.ts';
+import type { Lines } from '../../model/time-space/trajectories.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { type Frame, NowLine, scaleOf, TimeAxis } from './axis.tsx';
 import type { BandScene, Scene, WayScene } from './scene.ts';

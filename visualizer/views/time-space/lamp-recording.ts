@@ -2,9 +2,10 @@
  * What lamps showed over a part of the journal. Each call continues where the last one stopped, so
  * that a live diagram reads each line once. For another part of the journal, it starts again.
  */
-import type { History } from '../../../journal-model/history.ts';
-import type { Change, Span } from '../../../journal-model/time-space/lamp-strip.ts';
+
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { History } from '../../model/history.ts';
+import type { Change, Span } from '../../model/time-space/lamp-strip.ts';
 
 /** Differences up to this between the time of day and the monotonic clock are corrections of the former. */
 const CORRECTION_MS_MAX = 1_000;

@@ -8,13 +8,10 @@
  * seem to follow its plan.
  */
 
-import { type DistrictView, leaderOf } from '../../../journal-model/district-view.ts';
-import type { Corridor, Stop, Way } from '../../../journal-model/time-space/corridor.ts';
-import {
-  type PlannedBand,
-  plannedBand,
-  reachOf,
-} from '../../../journal-model/time-space/green-band.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { type DistrictView, leaderOf } from '../../model/district-view.ts';
+import type { Corridor, Stop, Way } from '../../model/time-space/corridor.ts';
+import { type PlannedBand, plannedBand, reachOf } from '../../model/time-space/green-band.ts';
 import {
   type Change,
   greensOf,
@@ -23,8 +20,7 @@ import {
   type Span,
   shownStrip,
   type Timetable,
-} from '../../../journal-model/time-space/lamp-strip.ts';
-import type { Plan } from '../../../protocol/district/plan.ts';
+} from '../../model/time-space/lamp-strip.ts';
 
 /** The assumed cycle when there is no plan. In seconds. */
 const CYCLE_DEFAULT_S = 60;

@@ -4,8 +4,8 @@
  * beside it is planned green.
  */
 
-import type { Interval } from '../../../journal-model/time-space/lamp-strip.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
+import type { Interval } from '../../model/time-space/lamp-strip.ts';
 
 /** The thickness of the bars. In pixels. */
 export const SHOWN_PX = 8;

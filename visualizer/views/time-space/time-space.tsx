@@ -3,16 +3,16 @@
  * cycles, what is planned, and the resulting green bands.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { type Corridor, corridorsOf } from '../../../journal-model/time-space/corridor.ts';
 import { CountChoice } from '../../elements/count-choice.tsx';
 import { useSize } from '../../elements/use-size.ts';
+import { type Corridor, corridorsOf } from '../../model/time-space/corridor.ts';
 import type { Moment, PaneProps } from '../../view-model/view-model.ts';
 import { Diagram } from './diagram.tsx';
 import { GroupStrips } from './group-strips.tsx';
 import { LampRecording } from './lamp-recording.ts';
 import { recordedFrom, sceneOf, scheduleOf, spanOf } from './scene.ts';
 import './time-space.css';
-import { Trajectories } from '../../../journal-model/time-space/trajectories.ts';
+import { Trajectories } from '../../model/time-space/trajectories.ts';
 import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
 
 const CYCLES = [2, 3] as const;

@@ -1,7 +1,7 @@
 /**
  * The trajectories of vehicles in the diagram. Each direction is one path, which is fast to draw.
  */
-import type { Lines } from '../../../journal-model/time-space/trajectories.ts';
+import type { Lines } from '../../model/time-space/trajectories.ts';
 
 interface Props {
   readonly driven: readonly Lines[];

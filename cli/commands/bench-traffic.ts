@@ -1,0 +1,269 @@
+/**
+ * `greenwave bench-traffic`: runs every scenario of a folder under every control with several
+ * seeds, and compares the delays with those of SUMO's own programs. All controls of a comparison
+ * have the same amber, red clearance and minimum green.
+ */
+
+import { once } from 'node:events';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { InvalidArgumentError, Option } from 'commander';
+import { makeTown } from '../../integrations/sumo/drive/fresh-towns.ts';
+import { runOwnPrograms } from '../../integrations/sumo/drive/own-runs.ts';
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { OWN_CONTROLS } from '../../integrations/sumo/own-programs.ts';
+import { readScenario } from '../../integrations/sumo/scenario.ts';
+import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import { CONTROLS } from '../../protocol/district/district.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { readFailure } from '../../runtime/files/system-errors.ts';
+import { complain } from '../../runtime/io/live-output.ts';
+import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
+import { chooseSteps } from '../../runtime/machine-steps.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import {
+  type RedClearance,
+  reachOption,
+  redClearance,
+  seconds,
+  seedRange,
+  wholeNumber,
+} from '../options/options.ts';
+import { type AnyControl, meansOf, type Row, tableOf } from '../output/benchmark-means.ts';
+import { rounded, timeText } from '../output/drive-text.ts';
+import { CITY_FLAGS } from './simulate.ts';
+
+const ALL_CONTROLS: readonly AnyControl[] = [...OWN_CONTROLS, ...CONTROLS];
+
+/** Amber for all scenarios, and exceptions by scenario. In seconds. */
+interface Ambers {
+  readonly everywhere?: number;
+  readonly of: ReadonlyMap<string, number>;
+}
+
+interface Options {
+  readonly seeds: readonly number[];
+  readonly controls: readonly AnyControl[];
+  readonly sense: Sensing;
+  readonly amber: Ambers;
+  readonly redClearance: RedClearance;
+  readonly minGreen: number;
+  readonly teleport: number;
+  readonly reach?: string;
+  readonly heldOut?: string;
+  readonly towns: number;
+  readonly json?: true;
+}
+
+const amberOf = (text: string, before: Ambers): Ambers => {
+  const [name, value] = text.includes('=') ? text.split('=') : [undefined, text];
+  const amberS = seconds(value ?? '');
+  if (name === undefined) return { ...before, everywhere: amberS };
+  return { ...before, of: new Map([...before.of, [name, amberS]]) };
+};
+
+const controlsOf = (text: string): AnyControl[] => {
+  const names = text.split(',');
+  const controls = ALL_CONTROLS.filter((control) => names.includes(control));
+  if (controls.length === new Set(names).size) return controls;
+  throw new InvalidArgumentError(`It must be some of ${ALL_CONTROLS.join(', ')}, with commas.`);
+};
+
+export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('bench-traffic')
+  .argument('<folder>', 'a folder with a .sumocfg in it, or in each of its folders')
+  .option('--held-out <seed>', 'first make congested towns in the folder, from any text as a seed')
+  .option('--towns <number>', 'how many towns to make', wholeNumber(1, 99), 30)
+  .addOption(
+    new Option('--seeds <range>', 'seeds of SUMO and of the nodes')
+      .argParser(seedRange)
+      .default([1, 2, 3, 4, 5], '1..5'),
+  )
+  .addOption(
+    new Option('--controls <list>', `only these: some of ${ALL_CONTROLS.join(',')}`)
+      .argParser(controlsOf)
+      .default([...ALL_CONTROLS], 'all'),
+  )
+  .addOption(
+    new Option('--sense <level>', 'what nodes know of the traffic')
+      .choices(SENSING)
+      .default('vehicles'),
+  )
+  .addOption(
+    new Option('--amber <seconds>', 'yellow; of one scenario as NAME=SECONDS; repeatable')
+      .argParser(amberOf)
+      .default({ of: new Map() }, 'that of each network'),
+  )
+  .option(
+    '--red-clearance <seconds>',
+    'red of all after yellow, or `network`: that of each signal',
+    redClearance,
+    0,
+  )
+  .option('--min-green <seconds>', 'minimum green', seconds, 5)
+  .option('--teleport <seconds>', 'when SUMO removes stuck vehicles; 0 for never', seconds, 300)
+  .addOption(reachOption())
+  .option('--json', 'print each run and the means as JSON lines')
+  .document({
+    examples: [
+      {
+        does: 'Compare them on your scenarios, with three seconds of yellow',
+        run: 'greenwave bench-traffic scenarios --amber 3 --seeds 1..2',
+        needs: 'SUMO',
+      },
+      {
+        does: 'Compare SUMO’s own controls on a town that nobody has tried before',
+        run: 'greenwave bench-traffic towns --held-out "any text" --towns 1 --seeds 1..1 --controls sumo-fixed,sumo-actuated',
+        needs: 'SUMO',
+      },
+    ],
+    exits: { 0: 'no lamp was unsafe', 1: 'lamps were unsafe' },
+  })
+  .action(async (folder: string, options: Options) => {
+    process.exitCode = (await run(folder, options)) ? 0 : 1;
+  });
+
+const run = async (folder: string, options: Options): Promise<boolean> => {
+  chooseSteps({ report: complain });
+  const { heldOut } = options;
+  const files =
+    heldOut === undefined
+      ? await scenariosIn(folder)
+      : await asOperatorError(() => makeTowns(folder, heldOut, options.towns));
+  const print = printer();
+  const rows: Row[] = [];
+  for (const file of files) {
+    for (const control of options.controls) {
+      for (const seed of options.seeds) {
+        const row = await rowOf(file, { control, seed }, options);
+        rows.push(row);
+        const told = `${row.scenario} ${control} seed ${seed}: ${row.meanDelayS.toFixed(1)} s`;
+        if (options.json) print(JSON.stringify(rounded(row)));
+        else process.stderr.write(`${told}\n`);
+      }
+    }
+  }
+  const means = meansOf(rows);
+  if (options.json) print(JSON.stringify({ settings: settingsOf(options), means }));
+  else print(`${words(options)}\n${tableOf(means, options.controls)}`);
+  return rows.every(({ unsafe = 0 }) => unsafe === 0);
+};
+
+/** Towns from a seed, in a folder that is empty or new. */
+const makeTowns = async (folder: string, seed: string, count: number): Promise<string[]> => {
+  const present = await readdir(folder).catch((error) => {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw new OperatorError(`${folder} cannot be used as a folder for towns; name a new one`);
+  });
+  if (present.length > 0) {
+    throw new OperatorError(
+      `${folder} has files already; name a new folder, or leave out --held-out to use its scenarios`,
+    );
+  }
+  const files: string[] = [];
+  for (let k = 1; k <= count; k += 1) {
+    const name = `town-${`${k}`.padStart(2, '0')}`;
+    files.push(await makeTown(folder, seed, name));
+    process.stderr.write(`${name} is made\n`);
+  }
+  return files;
+};
+
+const scenariosIn = async (folder: string): Promise<string[]> => {
+  const names = await readdir(folder).catch((error) => {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a folder`);
+    throw new OperatorError(readFailure(folder, error).replace('no file', 'no folder'));
+  });
+  const within = await Promise.all(
+    names.map(async (name) => {
+      const path = join(folder, name);
+      // Symbolic links to folders count as folders; broken links are skipped.
+      const about = await stat(path).catch(() => undefined);
+      if (!about?.isDirectory()) return about ? [path] : [];
+      return (await readdir(path)).map((file) => join(path, file));
+    }),
+  );
+  const files = within
+    .flat()
+    .filter((file) => file.endsWith('.sumocfg'))
+    .sort();
+  if (files.length > 0) return files;
+  throw new OperatorError(`${folder}: there is no .sumocfg in it, nor in a folder of it`);
+};
+
+const nameOf = (file: string): string => basename(file, '.sumocfg');
+
+const rowOf = async (
+  file: string,
+  { control, seed }: { control: AnyControl; seed: number },
+  options: Options,
+): Promise<Row> => {
+  const scenario = nameOf(file);
+  const amberS = options.amber.of.get(scenario) ?? options.amber.everywhere;
+  const own = OWN_CONTROLS.find((one) => one === control);
+  if (own === undefined) {
+    return { ...(await runDrive(file, { control, seed, amberS }, options)), scenario };
+  }
+  const teleportS = options.teleport === 0 ? -1 : options.teleport;
+  const figures = await asOperatorError(async () =>
+    runOwnPrograms(await readScenario(file, options), {
+      control: own,
+      seed,
+      teleportS,
+      amberS,
+      redClearanceS: options.redClearance === 'network' ? 0 : options.redClearance,
+    }),
+  );
+  return { scenario, control, seed, ...figures };
+};
+
+/** Each run has a process of its own, because a city leaves much memory to collect. */
+const runDrive = async (
+  file: string,
+  run: { control: AnyControl; seed: number; amberS: number | undefined },
+  { sense, redClearance, minGreen, teleport, reach }: Options,
+): Promise<Row> => {
+  const args = [
+    'drive',
+    file,
+    '--json',
+    '--control',
+    run.control,
+    '--sense',
+    sense,
+    '--seed',
+    `${run.seed}`,
+    '--teleport',
+    `${teleport}`,
+    ...(run.amberS === undefined ? [] : ['--amber', `${run.amberS}`]),
+    '--red-clearance',
+    `${redClearance}`,
+    '--min-green',
+    `${minGreen}`,
+    ...(reach === undefined ? [] : ['--reach', reach]),
+  ];
+  const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, CITY_FLAGS);
+  const ended = once(child, 'close');
+  let last = '';
+  if (child.stdout) for await (const line of createInterface({ input: child.stdout })) last = line;
+  const [code] = await ended;
+  if (last === '') throw new OperatorError(`${file}: greenwave drive ended with code ${code}`);
+  return JSON.parse(last) as Row;
+};
+
+const settingsOf = ({ sense, amber, redClearance, minGreen, teleport, seeds }: Options) => ({
+  sense,
+  amberS: amber.everywhere ?? 'network',
+  ambersS: Object.fromEntries(amber.of),
+  redClearanceS: redClearance,
+  minGreenS: minGreen,
+  teleportS: teleport,
+  seeds,
+});
+
+const words = (options: Options): string => {
+  const { sense, amberS, ambersS, redClearanceS, minGreenS, seeds } = settingsOf(options);
+  const others = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
+  return `mean delay in s (least–most of ${seeds.length} seeds); sensing ${sense}, amber ${timeText(amberS)}${others.join('')}, red clearance ${timeText(redClearanceS)}, least green ${minGreenS} s`;
+};

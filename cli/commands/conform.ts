@@ -1,0 +1,144 @@
+/**
+ * `greenwave conform`: plays the rest of a cluster to one node, of any implementation, and reports
+ * which rules of the protocol the node keeps. The node is started as always, with the same district
+ * file.
+ */
+import Table from 'cli-table3';
+import { Argument, InvalidArgumentError } from 'commander';
+import pc from 'picocolors';
+import { realClock } from '../../actors/bus/clock.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { complain } from '../../runtime/io/live-output.ts';
+import { type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
+import { chooseSteps } from '../../runtime/machine-steps.ts';
+import { type Findings, tryNode } from '../../simulation/conformance/trial.ts';
+import type { Verdict } from '../../simulation/conformance/verdicts.ts';
+import type { Address } from '../../transport/transport.ts';
+import { udpTcp } from '../../transport/udp-tcp.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import {
+  districtArgument,
+  insecureOption,
+  interfaceAddress,
+  interfaceOption,
+  keyFileOption,
+  seconds,
+  warnIfInsecure,
+  wholeNumber,
+} from '../options/options.ts';
+
+/** The first port to try for the played members, counted from the district's own. */
+const PORTS_ABOVE = 100;
+const STEPS_MAX = 1_000;
+
+interface Options extends KeyOptions {
+  readonly interface: string;
+  readonly port?: number;
+  readonly seed: number;
+  readonly steps: number;
+  readonly wait: number;
+  readonly leave?: true;
+  readonly json?: true;
+}
+
+const address = (text: string): Address => {
+  const [, host, port] = /^(\d+\.\d+\.\d+\.\d+):(\d+)$/.exec(text) ?? [];
+  if (host === undefined || !(Number(port) > 0 && Number(port) <= 65_535)) {
+    throw new InvalidArgumentError('It must be an IPv4 address and a TCP port: 127.0.0.1:6000.');
+  }
+  return { host: interfaceAddress(host), port: Number(port) };
+};
+
+export const conformCommand: DocumentedCommand = new DocumentedCommand('conform')
+  .addArgument(
+    new Argument('<address>', 'where the node takes connections, HOST:PORT').argParser(address),
+  )
+  .addArgument(districtArgument('district file of the node'))
+  .addOption(interfaceOption())
+  .addOption(keyFileOption())
+  .addOption(insecureOption())
+  .option('--port <number>', 'first TCP port to try for the other members', wholeNumber(1, 65_535))
+  .option('--seed <number>', 'seed of the order of messages', wholeNumber(0, 2 ** 31), 1)
+  .option('--steps <count>', 'number of random messages', wholeNumber(0, STEPS_MAX), 60)
+  .option('--wait <seconds>', 'how long the node may take to appear', seconds, 30)
+  .option('--leave', 'at the end wait until you stop the node, and check how it leaves')
+  .option('--json', 'print one JSON object')
+  .document({
+    notes: [
+      'The command plays the other members of the cluster. Start it first, then the node in a second terminal; the node must not belong to a cluster yet.',
+    ],
+    examples: [
+      {
+        does: 'Test the node that `greenwave node districts/arterial.json n1` starts',
+        run: 'greenwave conform 127.0.0.1:6000',
+      },
+    ],
+    exits: {
+      0: 'every rule was kept',
+      1: 'a rule was broken, or could not be tested',
+      2: 'a mistake in the command line or in a file, or no node appeared',
+    },
+  })
+  .action(async (target: Address, file: string | undefined, options: Options) => {
+    chooseSteps({ report: complain });
+    const { name, timing, discovery } = readDistrict(file ?? shippedDistrict);
+    const { interface: own, seed, steps, wait, leave } = options;
+    const keys = keyringOf(name, own, options);
+    warnIfInsecure(own, options);
+    const tcpPort = options.port ?? Math.min(discovery.tcpPort + PORTS_ABOVE, 65_000);
+    const transport = () => udpTcp({ discovery, interface: own, keys, tcpPort });
+    const findings = await tryNode({
+      transports: [transport(), transport()],
+      clock: realClock,
+      wall: Date.now,
+      district: { name, contract: { timing, discovery } },
+      target,
+      seal: keys,
+      chance: { seed, steps },
+      waitMs: wait * 1000,
+      ...(leave && { leaveMs: wait * 1000 }),
+      tell: (what) => process.stderr.write(`${pc.dim(what)}\n`),
+    });
+    if (findings.node === null) throw new OperatorError(absence(findings, target));
+    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : text(findings));
+    if (findings.verdicts.some(isWrong)) process.exitCode = 1;
+  });
+
+const isWrong = ({ verdict }: Verdict): boolean =>
+  verdict === 'failed' || verdict === 'not reached';
+
+const absence = ({ ended, others }: Findings, { host, port }: Address): string => {
+  const heard = others.length > 0 ? `; heard: ${others.join(', ')}` : '; nobody else was heard';
+  return `${host}:${port}: ${ended}${heard}. Does it run under this district file, on this interface?`;
+};
+
+const colours = {
+  passed: pc.green,
+  failed: pc.red,
+  'not reached': pc.yellow,
+  'not asked': pc.dim,
+} as const;
+
+const text = ({ node, verdicts, ended, pauseMs }: Findings): string => {
+  const table = new Table({
+    head: ['', 'protocol.md', 'sentence', 'tried'],
+    colWidths: [13, 24, 74, 7],
+    wordWrap: true,
+    style: { head: [], border: [] },
+  });
+  for (const { verdict, place, sentence, times, detail } of verdicts) {
+    const more = detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
+    table.push([colours[verdict](verdict), place, `${sentence}${more}`, times]);
+  }
+  const count = (of: Verdict['verdict']) => verdicts.filter(({ verdict }) => verdict === of).length;
+  const sum = (['passed', 'failed', 'not reached', 'not asked'] as const)
+    .map((of) => `${count(of)} ${of}`)
+    .join(', ');
+  const end = ended === undefined ? '' : `. It ended early: ${ended}`;
+  const busy =
+    pauseMs === undefined
+      ? ''
+      : `\nBeats were up to ${pauseMs} ms apart, as on a busy host: what failed may be due to that.`;
+  return `${table}\n${node}: ${sum}${end}${busy}\n`;
+};

@@ -1,0 +1,275 @@
+/** `greenwave node`: runs one node of a district in a process of its own. */
+import type { ChildProcess } from 'node:child_process';
+import pc from 'picocolors';
+import type { GreenwaveNode } from '../../actors/node.ts';
+import type { Store } from '../../actors/storage.ts';
+import { cabinetSocket, isAnswered } from '../../cabinet/address.ts';
+import { processAt } from '../../cabinet/kept-socket.ts';
+import {
+  eventLogFolder,
+  recordNode,
+} from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
+import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
+import { openFaultChannel } from '../../runtime/fault-injection.ts';
+import { readDistrict } from '../../runtime/files/district-file.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import {
+  complain,
+  endLog,
+  liveJsonPrinter,
+  livePrinter,
+  openLog,
+} from '../../runtime/io/live-output.ts';
+import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
+import { isReleased } from '../../runtime/io/supervised.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
+import { lampsAt } from '../../runtime/lamp-driver-client.ts';
+import { runNode } from '../../runtime/run-node.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import {
+  contentsOption,
+  crashesOption,
+  eventLogOption,
+  insecureOption,
+  inspectOption,
+  interfaceOption,
+  keyFileArguments,
+  keyFileOption,
+  referenceOption,
+  ttlOption,
+  wholeNumber,
+} from '../options/options.ts';
+import { textOf, timeOfDay } from '../output/journal-text.ts';
+
+/**
+ * A lamp driver that a node started runs this much longer than the node, so that it can end every
+ * green with its amber. In seconds.
+ */
+const LINGER_S = 60;
+
+/** How long a node that crashed waits for its output at most. In milliseconds. */
+const CRASH_OUTPUT_MS_MAX = 200;
+
+const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
+
+interface Options extends KeyOptions {
+  readonly interface: string;
+  readonly ttl: number;
+  readonly port?: number;
+  readonly data?: string;
+  readonly lamps?: string;
+  readonly inspect?: string;
+  readonly reference?: true;
+  readonly json?: true;
+  readonly contents?: true;
+  readonly crashes?: string;
+  readonly eventLog?: string;
+}
+
+export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
+  .argument('<district>', 'district file')
+  .argument('<node>', 'which node of the district this is')
+  .addOption(interfaceOption())
+  .addOption(keyFileOption())
+  .addOption(insecureOption())
+  .addOption(ttlOption())
+  .option(
+    '--port <number>',
+    'first TCP port to try (default: that of the district file)',
+    wholeNumber(1, 65_535),
+  )
+  .option('--data <dir>', 'folder for the store of the node (default: none; the node forgets)')
+  .option(
+    '--lamps <socket>',
+    'Unix socket of the lamp driver, or `own` to wait for that of the intersection (default: that one; it is started if there is none)',
+  )
+  .addOption(inspectOption())
+  .addOption(referenceOption())
+  .option('--json', 'print the journal as JSON lines')
+  .addOption(contentsOption())
+  .addOption(eventLogOption())
+  .addOption(crashesOption())
+  .document({
+    examples: [
+      {
+        does: 'Run the first node, with a store on disk',
+        run: 'greenwave node districts/arterial.json n1 --data store/n1',
+        prints: 'n1 serves a1 of arterial, keeps store/n1',
+        isEndless: true,
+      },
+    ],
+    exits: {
+      0: 'it was stopped by a signal',
+      1: 'it failed',
+      3: 'another node with this id is running',
+      4: 'it crashed; the message names the report',
+    },
+  })
+  .action(async (file: string, id: string, options: Options) => {
+    const district = readDistrict(file);
+    const intersection = intersectionOf(district, id);
+    if (!intersection) {
+      const known = district.intersections.map(({ node }) => node).join(', ');
+      throw new OperatorError(`${file} has no node ${id}; it has ${known}`);
+    }
+    await runUntilStopped({ file, id, district, intersection }, options);
+  });
+
+interface NodeToRun {
+  readonly file: string;
+  readonly id: string;
+  readonly district: District;
+  readonly intersection: Intersection;
+}
+
+const runUntilStopped = async (
+  { file, id, district, intersection }: NodeToRun,
+  options: Options,
+) => {
+  // A driver that this process starts shares its output, which would block from then on.
+  if (options.lamps === undefined) openLog();
+  let hasStartedDriver = false;
+  const say = options.json ? () => {} : livePrinter();
+  const print = options.json ? liveJsonPrinter() : plainPrinter(say, () => hasStartedDriver);
+  const tell = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
+  // A crash needs no action for the lamps: their driver is a process of its own, and ends every
+  // green safely.
+  const recordLine = handleCrashes({
+    name: id,
+    folder: options.crashes ?? crashFolder(district),
+    tell,
+    told: () => endLog(CRASH_OUTPUT_MS_MAX),
+  });
+  const journal = (line: JournalLine) => {
+    recordLine(line);
+    print(line);
+  };
+  let resolve: (code: number) => void = () => {};
+  const ended = new Promise<number>((settle) => {
+    resolve = settle;
+  });
+  // A signal that came during the start would leave a lamp driver behind.
+  onStopSignal(() => resolve(0));
+  const lamps = await lampDriver({ file, district, intersection }, options, say);
+  hasStartedDriver = lamps.child !== undefined;
+  const shown = ({ type: _, ...line }: LampsShowing) =>
+    journal({ ...line, node: id, kind: 'lamps' });
+  const { clock, through } = openFaultChannel(id);
+  if (!(await isReleased(ended))) return;
+  const { keyFile, insecure, port: tcpPort, data, inspect } = options;
+  const eventLog = recordNode(id, intersection, {
+    district,
+    folder: eventLogFolder(district, options),
+    report: tell,
+  });
+  const began = (begun: GreenwaveNode, { isVolatile }: Store) => {
+    begun.watch(eventLog.see);
+    const kept = isVolatile ? 'keeps nothing on disk' : `keeps ${data}`;
+    const startText = `${id} serves ${intersection.id} of ${district.name}, ${kept}`;
+    say(pc.dim(startText));
+  };
+  const node = await runNode({
+    district,
+    id,
+    interface: options.interface,
+    ttl: options.ttl,
+    ...(tcpPort !== undefined && { tcpPort }),
+    ...(keyFile !== undefined && { keyFile }),
+    ...(insecure && { insecure }),
+    ...(data !== undefined && { data }),
+    ...(inspect !== undefined && { inspect }),
+    reference: options.reference === true,
+    lamps: lampsAt({
+      door: { path: lamps.path },
+      now: clock.now,
+      ...(lamps.isForeign && { shown }),
+    }),
+    journal,
+    hasContents: options.contents === true,
+    clock,
+    through,
+    began,
+    ended: ({ why, reason }) => {
+      complain(`greenwave: ${reason}`);
+      resolve(EXIT_CODES[why]);
+    },
+  }).catch((error: unknown) => {
+    lamps.child?.kill('SIGTERM');
+    throw error;
+  });
+  process.exitCode = await ended;
+  await node.stop();
+  await eventLog.end();
+  // A lamp driver that this process started ends with it, when its lamps are red.
+  if (!isShared(intersection)) lamps.child?.kill('SIGTERM');
+};
+
+const eventLogArguments = ({ eventLog }: Options): string[] =>
+  eventLog === undefined ? [] : ['--event-log', eventLog];
+
+interface LampDriver {
+  readonly path: string;
+  /** The driver process, if this process started it. */
+  readonly child?: ChildProcess;
+  /**
+   * The driver was started by somebody else, so no journal contains its lamps unless this node adds
+   * them.
+   */
+  readonly isForeign: boolean;
+}
+
+const lampDriver = async (
+  { file, district, intersection }: Omit<NodeToRun, 'id'>,
+  options: Options,
+  say: (line: string) => void,
+): Promise<LampDriver> => {
+  const path = cabinetSocket(district, intersection.id);
+  if (options.lamps === 'own') return { path, isForeign: true };
+  if (options.lamps !== undefined) return { path: options.lamps, isForeign: false };
+  // A driver that is ending is of no use any more. The next one waits for it.
+  const isThere = (await isAnswered(path)) && !(await processAt(path))?.isEnding;
+  if (isThere) return { path, isForeign: true };
+  const json = options.json ? ['--json'] : [];
+  say(pc.dim(`starts a lamp driver for ${intersection.id}`));
+  const child = startGreenwave(
+    [
+      'lamps',
+      file,
+      intersection.id,
+      '--linger',
+      `${LINGER_S}`,
+      ...keyFileArguments(options),
+      ...eventLogArguments(options),
+      ...json,
+    ],
+    {
+      // The driver must outlive its node, so it is not part of the node's process group.
+      detached: true,
+      stdio: ['ignore', options.json ? 'inherit' : 'ignore', 'inherit'],
+    },
+  );
+  child.unref();
+  return { path, child, isForeign: false };
+};
+
+/**
+ * `isStarting`: this command has just started the lamp driver, so a lost connection at the start is
+ * normal and not printed.
+ */
+const plainPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
+  let isFirst = true;
+  return (line: JournalLine) => {
+    if (line.kind === 'fact' && line.event.type.startsWith('lamps.')) {
+      const isNoLoss = isFirst && isStarting() && line.event.type === 'lamps.lost';
+      isFirst = false;
+      if (isNoLoss) return;
+    }
+    const text = textOf(line);
+    if (text !== undefined) print(`${pc.dim(timeOfDay(line.t))} ${pc.bold(line.node)} ${text}`);
+  };
+};

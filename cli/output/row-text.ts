@@ -1,0 +1,51 @@
+/** Rows of measures as text: for spreadsheets, for programs and for people. */
+import Table from 'cli-table3';
+import type { Measure, Row, Value } from '../../integrations/event-log/measures/measure.ts';
+
+/** As the cabinet's clock showed it, without an offset to UTC. */
+const timeText = (time: Date): string =>
+  time
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/(\.000)?Z$/, '');
+
+/** Floats have 32 bits in Oregon's tables. Nine digits tell them apart. */
+const numberText = (value: number): string => `${Number(value.toPrecision(9))}`;
+
+/** What a spreadsheet would take for a formula. */
+const FORMULA = /^[=+@\t\r-]/;
+const NUMBER = /^-?\d+(\.\d+)?$/;
+
+const fieldText = (value: Value): string => {
+  if (value === null) return '';
+  if (value instanceof Date) return timeText(value);
+  if (typeof value !== 'string') return typeof value === 'number' ? numberText(value) : `${value}`;
+  const text = FORMULA.test(value) && !NUMBER.test(value) ? `'${value}` : value;
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+};
+
+export const csvHeader = ({ columns }: Measure): string => columns.join(',');
+
+export const csvLine = ({ columns }: Measure, row: Row): string =>
+  columns.map((column) => fieldText(row[column] ?? null)).join(',');
+
+/** Cabinets that have a number have it as a number, as in the logs. */
+const jsonValue = (value: Value): Value => {
+  if (value instanceof Date) return timeText(value).replace(' ', 'T');
+  if (typeof value === 'number') return Number(numberText(value));
+  return typeof value === 'string' && /^(0|[1-9]\d{0,14})$/.test(value) ? Number(value) : value;
+};
+
+export const jsonLine = (row: Row): string =>
+  JSON.stringify(
+    Object.fromEntries(Object.entries(row).map(([column, value]) => [column, jsonValue(value)])),
+  );
+
+const cellText = (value: Value): string =>
+  typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : fieldText(value);
+
+export const tableOf = ({ columns }: Measure, rows: readonly Row[]): string => {
+  const table = new Table({ head: [...columns], style: { head: [], border: [], compact: true } });
+  for (const row of rows) table.push(columns.map((column) => cellText(row[column] ?? null)));
+  return table.toString();
+};

@@ -1,0 +1,73 @@
+/**
+ * The gateway to a control room that `greenwave up --supervisor` starts beside the district. It only
+ * reads: whoever wants to let a control room command starts `greenwave rsmp` with its options.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { startGreenwave } from '../../runtime/io/process-io.ts';
+import { supervisedEnvironment } from '../../runtime/io/supervised.ts';
+import { keyFileArguments } from '../options/options.ts';
+import type { SocketAddress } from '../options/rsmp-options.ts';
+import { type NodeOptions, type Place, stderrOf, stopChild } from './child-process.ts';
+
+/** How long a gateway that ended stays away. It connects again by itself while it runs. */
+const AGAIN_MS = 10_000;
+const STOP_MS_MAX = 4_000;
+
+export interface GatewayOptions extends Pick<NodeOptions, 'interface' | 'keyFile' | 'insecure'> {
+  /** Where the control room listens. */
+  readonly supervisor: SocketAddress;
+}
+
+const addressText = ({ host, port }: GatewayOptions['supervisor']): string =>
+  host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+
+const gatewayArguments = (file: string, options: GatewayOptions): string[] => [
+  'rsmp',
+  file,
+  '--supervisor',
+  addressText(options.supervisor),
+  '--interface',
+  options.interface,
+  ...keyFileArguments(options),
+  ...(options.insecure ? ['--insecure'] : []),
+];
+
+export class RsmpGateway {
+  readonly #args: readonly string[];
+  readonly #tell: (message: string) => void;
+  #child: ChildProcess | undefined;
+  #again: NodeJS.Timeout | undefined;
+  #isStopping = false;
+
+  /** `tell` hears why it ended; the district goes on. */
+  constructor(
+    { file }: Pick<Place, 'file'>,
+    options: GatewayOptions,
+    tell: (message: string) => void,
+  ) {
+    this.#args = gatewayArguments(file, options);
+    this.#tell = tell;
+    this.#start();
+  }
+
+  #start(): void {
+    const child = startGreenwave(this.#args, {
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      env: supervisedEnvironment(),
+    });
+    this.#child = child;
+    const complaints = stderrOf(child);
+    child.on('close', () => {
+      this.#child = undefined;
+      if (this.#isStopping) return;
+      this.#tell(['the gateway to the control room ended', ...complaints].join('\n  '));
+      this.#again = setTimeout(() => this.#start(), AGAIN_MS);
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    clearTimeout(this.#again);
+    await stopChild(this.#child, STOP_MS_MAX);
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * SUMO traffic beside a live district, in real time. The supervisor is SUMO's only client. It sets
+ * the signals in SUMO to what the lamp driver reports, and sends sensor readings to the nodes'
+ * sensor sockets. So a node that dies affects nothing in SUMO but its own lamps.
+ *
+ * Not taken: nodes that use TraCI themselves, because a killed one would end SUMO for all and a
+ * silent one would stop it; a process of its own for the client, which would need supervision too,
+ * and whose end would end the run all the same.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { districtText } from '../../integrations/sumo/import/district-text.ts';
+import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { findSumo } from '../../integrations/sumo/program.ts';
+import { Results } from '../../integrations/sumo/results.ts';
+import {
+  type RunningScenario,
+  type ScenarioStep,
+  startScenario,
+} from '../../integrations/sumo/running-scenario.ts';
+import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
+import type { Trips } from '../../integrations/sumo/trips.ts';
+import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { readDistrict } from '../../runtime/files/district-file.ts';
+import { SensorSockets } from '../../runtime/sensor-socket.ts';
+import { stamped } from '../../simulation/traffic/district-traffic.ts';
+import type { DistrictSetup } from './supervisor.ts';
+import type { TrafficListener, TrafficSource } from './traffic-source.ts';
+
+interface Options {
+  readonly seed: number;
+  readonly sense?: Sensing;
+  readonly gui?: true;
+  readonly reach?: string;
+}
+
+/**
+ * Prepares a scenario. `named` is a district file made from the scenario's network; without it, one
+ * is made. Rejects with an `OperatorError`.
+ */
+export const setUpSumo = async (
+  sumocfg: string,
+  named: string | undefined,
+  { seed, sense = 'vehicles', gui, reach }: Options,
+): Promise<DistrictSetup> => {
+  const scenario = await asOperatorError(async () => {
+    // A missing SUMO is reported before any file is written.
+    findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
+    return readScenario(sumocfg, { reach });
+  });
+  const file = named ?? (await asOperatorError(async () => written(scenario)));
+  const district = readDistrict(file);
+  const how = { scenario, district, sensing: sense, seed, gui: gui === true };
+  return { file, district, traffic: (heard) => new SumoTraffic({ ...how, ...heard }) };
+};
+
+/** The file exists for as long as this process, which may end at any time. */
+const written = ({ file, roads }: SumoScenario): string => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-sumo-'));
+  // Before other listeners, because one of them ends this process at once (`program.ts`).
+  process.prependOnceListener('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const name = basename(file, '.sumocfg').replaceAll(/\s/g, '-');
+  const path = join(folder, `${name}.json`);
+  writeFileSync(path, districtText(importNetwork(roads, { name }).district));
+  return path;
+};
+
+export interface SumoTrafficOptions extends TrafficListener {
+  readonly scenario: SumoScenario;
+  readonly district: District;
+  readonly sensing: Sensing;
+  readonly seed: number;
+  readonly gui: boolean;
+}
+
+/**
+ * After a longer gap (the host slept, or was too slow) the simulation goes on from the present. In
+ * milliseconds.
+ */
+const GAP_MS_MAX = 10_000;
+/** A slower vehicle counts as standing. */
+const STANDING_MPS = 0.5;
+
+export class SumoTraffic implements TrafficSource {
+  readonly #options: SumoTrafficOptions;
+  readonly #doors: SensorSockets;
+  #folder = '';
+  #street: RunningScenario | undefined;
+  #driving: Promise<void> = Promise.resolve();
+  #isEnding = false;
+  #results: Results | undefined;
+  #trips: Trips | undefined;
+  #came = 0;
+  #left = 0;
+  #drivenS = 0;
+
+  constructor(options: SumoTrafficOptions) {
+    this.#options = options;
+    this.#doors = new SensorSockets(options.district, (message) =>
+      options.tell({ t: Date.now(), node: 'traffic', kind: 'error', message }),
+    );
+  }
+
+  /** Starts SUMO, which waits for the first step. Rejects with an `OperatorError`. */
+  async open(): Promise<void> {
+    const { scenario, district, sensing, seed, gui } = this.#options;
+    await this.#doors.open();
+    this.#folder = await mkdtemp(join(tmpdir(), 'greenwave-up-'));
+    const args = ['--seed', `${seed}`, '--no-warnings', 'true', '--time-to-teleport', '300'];
+    try {
+      const results = await asOperatorError(() => Results.in(this.#folder, scenario));
+      this.#results = results;
+      this.#street = await asOperatorError(() =>
+        startScenario({
+          scenario,
+          sensing,
+          intersections: district.intersections,
+          environment: process.env,
+          ...(gui && { program: 'sumo-gui' as const }),
+          args: [...args, ...results.args],
+        }),
+      );
+    } catch (error) {
+      await this.end();
+      throw error;
+    }
+  }
+
+  begin(): void {
+    const street = this.#street;
+    if (street) this.#driving = this.#drive(street);
+  }
+
+  hear(line: JournalLine): void {
+    if (line.kind === 'lamps') this.#street?.show(line.intersection, line.lamps);
+  }
+
+  async end(): Promise<void> {
+    this.#isEnding = true;
+    this.#doors.close();
+    await this.#driving;
+    await this.#street?.close();
+    // SUMO writes the file when it ends. After a kill the file may be missing or incomplete.
+    this.#trips = await this.#results?.read().catch(() => undefined);
+    await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  summary() {
+    const meanDelayS = this.#trips ? Math.round(this.#trips.meanDelayS * 10) / 10 : null;
+    const outside = this.#trips?.waitingOutside ?? 0;
+    return { by: 'SUMO', perHour: this.#perHour, ...this.#counts, outside, meanDelayS };
+  }
+
+  /** SUMO shows during a step what the lamps show in the middle of it, as in `drive-run.ts`. */
+  async #drive(street: RunningScenario): Promise<void> {
+    const stepMs = street.stepS * 1000;
+    const { endS } = this.#options.scenario;
+    let startMs = performance.now();
+    try {
+      while (!this.#isEnding) {
+        if (performance.now() - startMs > GAP_MS_MAX) startMs = performance.now();
+        await until(startMs + stepMs / 2);
+        const step = await street.step();
+        await until(startMs + stepMs);
+        startMs += stepMs;
+        this.#hearStep(step, street.stepS);
+        const isOver = endS === undefined ? step.expected === 0 : step.timeS >= endS;
+        if (isOver) return this.#options.over();
+      }
+    } catch (error) {
+      if (this.#isEnding) return;
+      const why = error instanceof Error ? error.message : String(error);
+      this.#options.over(`SUMO is gone: ${why}`);
+    }
+  }
+
+  #hearStep({ readings, reads, departed, arrived }: ScenarioStep, stepS: number): void {
+    const { tell } = this.#options;
+    for (const [id, read] of reads) this.#doors.tell(id, read);
+    this.#came += departed.length;
+    this.#left += arrived.length;
+    this.#drivenS += stepS;
+    const queue = standingIn(readings);
+    const told = { perHour: this.#perHour, ...this.#counts, queue, outside: 0 };
+    tell(stamped({ kind: 'traffic', ...told }, Date.now()));
+  }
+
+  get #counts() {
+    return { came: this.#came, left: this.#left, inside: Math.max(0, this.#came - this.#left) };
+  }
+
+  /** As measured so far. */
+  get #perHour(): number {
+    return Math.round((this.#came * 3600) / Math.max(1, this.#drivenS));
+  }
+}
+
+const until = async (atMs: number): Promise<void> => {
+  const ms = atMs - performance.now();
+  if (ms > 0) await wait(ms);
+};
+
+/** How many standing vehicles the sensors report. */
+const standingIn = (readings: Readings): number =>
+  [...readings.values()].flat().reduce((sum, reading) => sum + standing(reading), 0);
+
+const standing = (reading: Reading): number => {
+  switch (reading.kind) {
+    case 'vehicle':
+      return reading.speedMps < STANDING_MPS ? 1 : 0;
+    case 'lane':
+      return reading.queue;
+    case 'loop':
+      return reading.occupancy === 1 ? 1 : 0;
+  }
+};

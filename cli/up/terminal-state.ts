@@ -1,0 +1,157 @@
+/**
+ * What the terminal shows of a district that `greenwave up` runs: its state, and the counts and
+ * safety findings of the summary. The state comes from the same reducer as the page's
+ * (`journal-model/`).
+ */
+
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import { createJudge, type Unsafe } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import type { Fact } from '../../protocol/cluster/event.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { TrafficTold } from '../../protocol/journal/traffic-lines.ts';
+import { applyLine } from '../../visualizer/model/apply-line.ts';
+import {
+  type DistrictView,
+  emptyView,
+  type NodeView,
+  streetsOf,
+} from '../../visualizer/model/district-view.ts';
+
+export interface Summary {
+  readonly seconds: number;
+  readonly nodes: number;
+  readonly nodesUp: number;
+  readonly leader: string | null;
+  readonly term: number;
+  readonly commit: number;
+  readonly leaderChanges: number;
+  readonly largestView: number;
+  readonly lampLines: number;
+  readonly refused: number;
+  readonly errors: number;
+  readonly unsafe: readonly Unsafe[];
+}
+
+/** The result of the traffic, where there was any. */
+export interface TrafficSummary {
+  /** What simulated it. */
+  readonly by: string;
+  readonly perHour: number;
+  readonly came: number;
+  readonly left: number;
+  readonly inside: number;
+  readonly outside: number;
+  /** Of the vehicles that left; null when none has. In seconds. */
+  readonly meanDelayS: number | null;
+}
+
+export class TerminalState {
+  readonly district: District;
+  /**
+   * The last traffic line. The district's view has traffic figures only where a journal describes
+   * the roads, which SUMO's traffic does not.
+   */
+  traffic: TrafficTold | undefined;
+  readonly #view: DistrictView;
+  readonly #judge;
+  readonly #startedMs = performance.now();
+  readonly #elections = new Set<string>();
+  #lastElection: { readonly leader: string; readonly term: number } | undefined;
+  #largestView = 0;
+  #lampLines = 0;
+  #refused = 0;
+  #errors = 0;
+
+  constructor(district: District) {
+    this.district = district;
+    this.#judge = createJudge(district.intersections);
+    this.#view = emptyView(district.name, streetsOf(district));
+  }
+
+  /** The nodes of the district file, which run here. Others may have joined them. */
+  get nodes(): NodeView[] {
+    return this.district.intersections
+      .flatMap(nodesOf)
+      .flatMap((node) => this.#view.nodes.get(node) ?? []);
+  }
+
+  lampsOf(intersection: string): readonly Lamp[] {
+    return Object.values(this.#view.intersections.get(intersection)?.lamps ?? {});
+  }
+
+  applyLine(line: JournalLine): void {
+    applyLine(this.#view, line);
+    switch (line.kind) {
+      case 'lamps':
+        this.#lampLines += 1;
+        this.#judge.see(line);
+        return;
+      case 'fact':
+        this.#count(line.node, line.event);
+        return;
+      case 'refused':
+        this.#refused += 1;
+        return;
+      case 'error':
+        // Faults that somebody caused on purpose are noted as errors of `city`.
+        if (line.node !== 'city') this.#errors += 1;
+        return;
+      case 'traffic':
+        this.traffic = line;
+        return;
+    }
+  }
+
+  /** Whether all running nodes have each other in view and follow one leader. */
+  isWhole(): boolean {
+    const running = this.nodes.filter(isRunning);
+    const [first] = running;
+    return (
+      first?.leader !== undefined &&
+      running.every(
+        ({ leader, view }) => leader === first.leader && view.size === running.length - 1,
+      )
+    );
+  }
+
+  summary(): Summary {
+    const { nodes } = this;
+    return {
+      seconds: Math.round((performance.now() - this.#startedMs) / 100) / 10,
+      nodes: nodes.length,
+      nodesUp: nodes.filter(isRunning).length,
+      leader: this.#lastElection?.leader ?? null,
+      term: this.#lastElection?.term ?? 0,
+      commit: Math.max(0, ...nodes.map(({ commit }) => commit)),
+      leaderChanges: Math.max(0, this.#elections.size - 1),
+      largestView: this.#largestView,
+      lampLines: this.#lampLines,
+      refused: this.#refused,
+      errors: this.#errors,
+      unsafe: this.#judge.verdict().unsafe,
+    };
+  }
+
+  #count(node: string, event: Fact): void {
+    if (event.type === 'membership.joined') {
+      const { size = 0 } = this.#view.nodes.get(node)?.view ?? {};
+      this.#largestView = Math.max(this.#largestView, size + 1);
+    }
+    if (event.type !== 'election.elected') return;
+    const { leader, term } = event;
+    this.#elections.add(`${term} ${leader}`);
+    if (term > (this.#lastElection?.term ?? 0)) this.#lastElection = { leader, term };
+  }
+}
+
+/** Whether the node has a process, even a stopped one. */
+export const isRunning = ({ standing }: NodeView): boolean =>
+  standing === 'up' || standing === 'stalled';
+
+/** The last line of the journal of `greenwave up`. */
+export const summaryLine = ({ unsafe, ...summary }: Summary): string => {
+  const common = { t: Date.now(), node: 'up', kind: 'summary' };
+  return JSON.stringify({ ...common, ...summary, unsafe: unsafe.length, findings: unsafe });
+};

@@ -1,0 +1,233 @@
+/**
+ * The terminal's view of a running district: a table that is redrawn in place, or plain lines where
+ * the output is no terminal.
+ */
+import Table from 'cli-table3';
+import type { createLogUpdate } from 'log-update';
+import pc from 'picocolors';
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { Screen } from '../../runtime/io/live-output.ts';
+import { type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
+import { textOf, timeOfDay } from '../output/journal-text.ts';
+import {
+  isRunning,
+  type Summary,
+  type TerminalState,
+  type TrafficSummary,
+} from './terminal-state.ts';
+
+const REDRAW_MS = 200;
+const RECENT_LINES = 8;
+/** The same text is not printed again within this time. In milliseconds. */
+const REPEATED_MS = 3000;
+/** How often plain output has a line about traffic. In milliseconds. */
+const TRAFFIC_MS = 30_000;
+
+/** Whether two lines are further apart than `ms`. The time of day may have been set back since. */
+const isApart = (t: number, other: number, ms: number) => Math.abs(t - other) > ms;
+
+/** A shape as well as a colour, for readers who cannot tell the colours apart. */
+const HEADS: Record<Lamp, string> = {
+  red: pc.red('■'),
+  redAmber: pc.yellow('◪'),
+  green: pc.green('●'),
+  greenPermissive: pc.green('○'),
+  amber: pc.yellow('▲'),
+  flashingAmber: pc.yellow('△'),
+  flashingRed: pc.red('□'),
+  dark: pc.dim('·'),
+};
+
+const LEGEND = Object.entries(HEADS)
+  .map(([lamp, head]) => `${head} ${lamp}`)
+  .join('  ');
+
+type Told = Summary & { readonly traffic?: TrafficSummary };
+
+export interface TerminalView {
+  tell(line: JournalLine): void;
+  /** Shows what the program itself is doing. */
+  note(text: string): void;
+  summary(summary: Told): string;
+  close(): Promise<void> | void;
+}
+
+export const createTerminalView = (
+  state: TerminalState,
+  { isQuiet, print }: { isQuiet: boolean; print: (line: string) => void },
+): TerminalView => {
+  if (isQuiet) return { tell: () => {}, note: () => {}, summary: summaryText, close: () => {} };
+  return process.stdout.isTTY ? liveScreen(state) : plainScreen(state, print);
+};
+
+/** Prints what happens line by line, but not every change of lamps. */
+const plainScreen = (state: TerminalState, print: (line: string) => void): TerminalView => {
+  const lineText = teller();
+  let wasWhole = false;
+  let trafficMs = 0;
+  return {
+    tell: (line) => {
+      const text = lineText(line);
+      if (text !== undefined) print(text);
+      if (line.kind === 'traffic' && isApart(line.t, trafficMs, TRAFFIC_MS)) {
+        trafficMs = line.t;
+        print(`${pc.dim(timeOfDay(line.t))} ${trafficText(state)}`);
+      }
+      const isWhole = state.isWhole();
+      if (isWhole && !wasWhole) print(pc.green(`${pc.bold('all')} ${wholeText(state)}`));
+      wasWhole = isWhole;
+    },
+    note: print,
+    summary: summaryText,
+    close: () => {},
+  };
+};
+
+const liveScreen = (state: TerminalState): TerminalView => {
+  const screen = new Screen();
+  let draw: ReturnType<typeof createLogUpdate> | undefined;
+  let loading: Promise<void> | undefined;
+  /** It takes as long as the start of a node, so it waits until there is something to show. */
+  const load = async () => {
+    // It would show and hide the cursor by itself, and wait for the terminal to do so.
+    draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
+    redraw();
+  };
+  const showCursor = () => void screen.write('\u001B[?25h');
+  screen.write('\u001B[?25l');
+  // Before other listeners, because one of them ends this process at once (`program.ts`).
+  process.prependOnceListener('exit', showCursor);
+  const recent: string[] = [];
+  const lineText = teller();
+  const add = (text: string) => {
+    loading ??= load();
+    recent.push(text);
+    if (recent.length > RECENT_LINES) recent.shift();
+  };
+  const redraw = () => {
+    if (screen.isReady) draw?.([table(state), ...recent, pc.dim(LEGEND)].join('\n'));
+  };
+  const timer = setInterval(redraw, REDRAW_MS);
+  return {
+    tell: (line) => {
+      if (line.kind === 'lamps') loading ??= load();
+      const text = lineText(line);
+      if (text !== undefined) add(text);
+    },
+    note: add,
+    summary: summaryText,
+    close: async () => {
+      clearInterval(timer);
+      await loading;
+      redraw();
+      draw?.done();
+      showCursor();
+    },
+  };
+};
+
+/** Facts that an operator does not need line by line. */
+const UNTOLD = new Set(['phases.changed', 'membership.joined', 'wire.opened', 'genesis.formed']);
+
+/**
+ * Returns the text of a line that is worth printing. When several nodes report the same within a
+ * moment, only the first report has one.
+ */
+const teller = () => {
+  const toldAt = new Map<string, number>();
+  return (line: JournalLine): string | undefined => {
+    if (line.kind === 'fact' && UNTOLD.has(line.event.type)) return undefined;
+    const text = textOf(line);
+    if (text === undefined) return undefined;
+    for (const [old, t] of toldAt) if (isApart(line.t, t, REPEATED_MS)) toldAt.delete(old);
+    if (toldAt.has(text)) return undefined;
+    toldAt.set(text, line.t);
+    return `${pc.dim(timeOfDay(line.t))} ${pc.bold(line.node)} ${text}`;
+  };
+};
+
+const wholeText = ({ nodes }: TerminalState): string => {
+  const up = nodes.filter(isRunning);
+  return `${up.length} nodes in one view under ${up[0]?.leader}, term ${up[0]?.term}`;
+};
+
+const table = (state: TerminalState): string => {
+  const drawn = new Table({
+    head: [
+      'node',
+      'process',
+      'intersection',
+      'role',
+      'term',
+      'commit',
+      'view',
+      'plan',
+      'stage',
+      'lamps',
+    ],
+    style: { head: [], border: [], compact: true },
+  });
+  for (const node of state.nodes) drawn.push(row(state, node));
+  return `${pc.bold(state.district.name)}  ${trafficText(state)}\n${drawn}`;
+};
+
+const trafficText = ({ traffic }: TerminalState): string => {
+  if (!traffic) return '';
+  const { perHour, inside, queue, outside, delayS } = traffic;
+  const lost = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
+  const out = outside > 0 ? `, ${outside} find no room` : '';
+  return pc.dim(`${inside} vehicles, ${queue} stand${out}${lost} (${perHour} an hour)`);
+};
+
+const row = (state: TerminalState, node: NodeView): string[] => {
+  const { intersection = '' } = node;
+  const role = roleOf(node);
+  return [
+    node.node,
+    isRunning(node) ? `${node.pid}` : pc.red('gone'),
+    intersection.slice(0, 24),
+    isRunning(node) ? (role === 'leader' ? pc.cyan(role) : role) : '',
+    `${node.term}`,
+    `${node.commit}`,
+    `${node.view.size + 1}`,
+    node.plan ?? '',
+    node.stage ? `${node.stage} (${node.mode})` : '',
+    state
+      .lampsOf(intersection)
+      .map((lamp) => HEADS[lamp])
+      .join(' '),
+  ];
+};
+
+const summaryText = (summary: Told): string => {
+  const { seconds, nodes, leader, term, commit, leaderChanges, largestView, lampLines } = summary;
+  const isJudged = summary.unsafe.length > 0 || lampLines > 0;
+  const verdict = !isJudged
+    ? pc.yellow(
+        `No lamp was lit within ${seconds} s, so nothing could be judged. Run it longer, such as --for 60.`,
+      )
+    : summary.unsafe.length === 0
+      ? pc.green('Nothing unsafe was shown.')
+      : pc.red(
+          [
+            `${summary.unsafe.length} unsafe things were shown:`,
+            ...summary.unsafe.map(
+              ({ t, intersection, message }) => `  ${timeOfDay(t)} ${intersection}: ${message}`,
+            ),
+          ].join('\n'),
+        );
+  return [
+    `${nodes} nodes for ${seconds} s: largest view ${largestView}, last leader ${leader ?? 'none'} in term ${term}, ${leaderChanges} changes of leader, ${commit} commands committed, ${lampLines} changes of lamps, ${summary.refused} messages refused, ${summary.errors} errors.`,
+    ...(summary.traffic ? [leftText(summary.traffic)] : []),
+    ...(isJudged && nodes > 1 && largestView < 2
+      ? [pc.yellow('The nodes did not find each other.')]
+      : []),
+    verdict,
+  ].join('\n');
+};
+
+const leftText = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
+  const lost = meanDelayS === null ? '' : `, with ${meanDelayS} s of delay on average`;
+  return `Traffic of ${perHour} vehicles an hour (${by}): ${came} came, ${left} left${lost}.`;
+};

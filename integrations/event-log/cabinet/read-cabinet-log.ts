@@ -1,0 +1,65 @@
+/** Reads the event log of an intersection from the files of its processes on this host. */
+
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { numbersOf } from '../../../protocol/district/numbers.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { readFailure } from '../../../runtime/files/system-errors.ts';
+import { cabinetRecords } from '../files/cabinet-files.ts';
+import type { LogEvent } from '../log-event.ts';
+import { mergeRecords } from '../recording/merge-records.ts';
+import { wallClockIn } from '../recording/wall-clock.ts';
+
+interface LogPlace {
+  readonly district: District;
+  readonly intersection: Intersection;
+  readonly folder: string;
+  /** Is told what is missing. */
+  readonly note: (text: string) => void;
+}
+
+interface Wanted {
+  /** By the clock at the intersection. */
+  readonly since: number;
+  /** In milliseconds since the Unix epoch. */
+  readonly untilMs?: number;
+}
+
+export interface CabinetLog {
+  readonly device: string;
+  /** The phases of the intersection. */
+  readonly phases: readonly number[];
+  /** The events in order of time, some minutes at once. Throws an `OperatorError`. */
+  readonly read: (wanted: Wanted) => AsyncIterable<LogEvent[]>;
+}
+
+/** What clocks in the world differ at most, and an hour that comes twice. In milliseconds. */
+const ZONES_MS = 27 * 3_600_000;
+
+export const openCabinetLog = ({ district, intersection, folder, note }: LogPlace): CabinetLog => {
+  const { id } = intersection;
+  const numbers = numbersOf(district).intersections.get(id);
+  const device = `${numbers?.device ?? id}`;
+  const onWall = wallClockIn(district.timeZone);
+  return {
+    device,
+    phases: [...new Set(numbers?.groups.values())].sort((one, other) => one - other),
+    async *read({ since, untilMs = Number.POSITIVE_INFINITY }) {
+      const options = { sinceMs: since - ZONES_MS, note };
+      const records = await cabinetRecords(folder, id, options).catch((error) => {
+        const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+        throw new OperatorError(
+          isMissing
+            ? `${id} has no event log in ${folder}; it is written on the host of its lamp driver`
+            : readFailure(folder, error),
+        );
+      });
+      for await (const events of mergeRecords(records)) {
+        yield events.flatMap((event) => {
+          const at = onWall(event.at);
+          return event.at < untilMs && at >= since ? [{ ...event, at, device }] : [];
+        });
+      }
+    },
+  };
+};

@@ -1,0 +1,71 @@
+/** Logs as tables of text: exports of databases, of controllers' own programs, of spreadsheets. */
+import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
+import { LogError } from '../log-error.ts';
+import type { LogEvent } from '../log-event.ts';
+import { type CsvLine, CsvReader } from './csv-reader.ts';
+import { EVENT_COLUMNS, type EventColumn, EventRows } from './event-columns.ts';
+import type { LogReader, LogSource, ReaderContext } from './log-source.ts';
+
+export const readCsvLog: LogReader = async function* (source, context) {
+  const csv = new CsvReader(source.name, EVENT_COLUMNS);
+  const rows = new EventRows(context.device, context.dateOrder);
+  for await (const piece of textOf(source)) {
+    yield eventsOf(csv.read(piece), csv, { source, rows });
+  }
+  yield withoutHalfEvent(csv, { source, rows }, context);
+  const remark = rows.dateRemark();
+  if (remark !== undefined) context.note(`${source.name}: ${remark}`);
+};
+
+interface Reading {
+  readonly source: LogSource;
+  readonly rows: EventRows;
+}
+
+const eventsOf = (
+  lines: readonly CsvLine[],
+  { columns = {} }: CsvReader<EventColumn>,
+  { source, rows }: Reading,
+): LogEvent[] => {
+  const { TimeStamp = -1, DeviceId = -1, EventId = -1, Parameter = -1 } = columns;
+  const events: LogEvent[] = [];
+  for (const { number, fields } of lines) {
+    const values = {
+      TimeStamp: fields[TimeStamp],
+      DeviceId: fields[DeviceId],
+      EventId: fields[EventId],
+      Parameter: fields[Parameter],
+    };
+    const event = rows.event(values, () => `${source.name}:${number}`);
+    if (event) events.push(event);
+  }
+  return events;
+};
+
+/** The last line has no end if the file was cut off, and then is no whole event. */
+const withoutHalfEvent = (
+  csv: CsvReader<EventColumn>,
+  reading: Reading,
+  { note }: ReaderContext,
+): LogEvent[] => {
+  const lines = csv.end();
+  try {
+    return eventsOf(lines, csv, reading);
+  } catch (error) {
+    if (!(error instanceof LogError)) throw error;
+    note(`${reading.source.name} is cut off in line ${lines[0]?.number}; it was read to there`);
+    return [];
+  }
+};
+
+/** The text of a file in pieces, in the encoding that its first bytes show. */
+export async function* textOf(source: LogSource): AsyncGenerator<string> {
+  const decoder = new InputDecoder();
+  try {
+    for await (const bytes of source.stream()) yield decoder.write(bytes);
+    yield decoder.end();
+  } catch (error) {
+    if (error instanceof EncodingError) throw new LogError(`${source.name}: ${error.message}`);
+    throw error;
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Reads tables of text as databases, spreadsheets and people save them: any separator, lines before
+ * the header, quotes, empty lines.
+ */
+import { splitLine } from '../../../protocol/csv-line.ts';
+import { LogError } from '../log-error.ts';
+import { findColumns, type Names } from './column-names.ts';
+
+/** The columns of a table, and those without which it is useless. */
+export interface Wanted<Column extends string> {
+  readonly names: Names<Column>;
+  readonly required: readonly Column[];
+}
+
+export interface CsvLine {
+  /** Counted from 1. */
+  readonly number: number;
+  readonly fields: readonly string[];
+}
+
+const SEPARATORS = [',', ';', '\t', '|'];
+/** Exports begin with a title, an address or `sep=;` at the most. */
+const LINES_BEFORE_HEADER_MAX = 20;
+/** `-----,-----` below the header, and `(12 rows affected)` at the end, as SQL Server prints them. */
+const DECORATION = /^[-\s,;|\t]*$|^\(\d+ rows? affected\)$/i;
+
+export class CsvReader<Column extends string> {
+  /** Where each column stands, once the header was read. */
+  columns: Partial<Record<Column, number>> | undefined;
+  readonly #file: string;
+  readonly #wanted: Wanted<Column>;
+  #separator = ',';
+  #width = 0;
+  #line = 0;
+  #rest = '';
+  #first: string | undefined;
+
+  constructor(file: string, wanted: Wanted<Column>) {
+    this.#file = file;
+    this.#wanted = wanted;
+  }
+
+  /** The lines that a further piece of the text completes. Throws `LogError` without a header. */
+  read(piece: string): CsvLine[] {
+    const text = this.#rest + piece;
+    // A line break may be cut between its two characters.
+    const end = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r', text.length - 2)) + 1;
+    this.#rest = text.slice(end);
+    return end === 0 ? [] : this.#linesOf(text.slice(0, end));
+  }
+
+  /** The last line, which may have no end. */
+  end(): CsvLine[] {
+    const lines = this.#linesOf(this.#rest);
+    this.#rest = '';
+    if (!this.columns) throw this.#withoutHeader();
+    return lines;
+  }
+
+  #linesOf(text: string): CsvLine[] {
+    const lines = text.split(/\r\n|\n|\r/);
+    if (lines.at(-1) === '') lines.pop();
+    const read: CsvLine[] = [];
+    for (const line of lines) {
+      this.#line += 1;
+      if (DECORATION.test(line)) continue;
+      if (this.columns) read.push({ number: this.#line, fields: this.#fieldsOf(line) });
+      else this.#look(line);
+    }
+    return read;
+  }
+
+  /** Throws `LogError` if a value contains the separator, because all that follow would be misread. */
+  #fieldsOf(line: string): string[] {
+    const fields = splitLine(line, this.#separator);
+    if (fields.length > this.#width && fields.slice(this.#width).some((field) => field !== '')) {
+      throw new LogError(
+        `${this.#file}:${this.#line} has ${fields.length} values for ${this.#width} columns; ` +
+          `put values that contain “${this.#separator}” in quotes`,
+      );
+    }
+    return fields;
+  }
+
+  /** Takes the line as the header if it names all required columns. */
+  #look(line: string): void {
+    const { names, required } = this.#wanted;
+    this.#first ??= line;
+    for (const separator of SEPARATORS) {
+      const header = splitLine(line, separator);
+      const columns = findColumns(header, names);
+      if (required.every((column) => columns[column] !== undefined)) {
+        this.columns = columns;
+        this.#separator = separator;
+        this.#width = header.length;
+        return;
+      }
+    }
+    if (this.#line >= LINES_BEFORE_HEADER_MAX) throw this.#withoutHeader();
+  }
+
+  #withoutHeader(): LogError {
+    const { names, required } = this.#wanted;
+    if (this.#first === undefined) return new LogError(`${this.#file} is empty`);
+    const first = this.#first;
+    const headers = SEPARATORS.map((separator) => splitLine(first, separator));
+    const [header = []] = headers.sort((one, other) => other.length - one.length);
+    const found = findColumns(header, names);
+    const missing = required.filter((column) => found[column] === undefined);
+    const shown = first.length > 80 ? `${first.slice(0, 80)}…` : first;
+    return new LogError(
+      `${this.#file}:1 names no column ${missing.join(', ')}, but “${shown}”; ` +
+        `begin the file with a line such as ${Object.keys(names).join(',')}`,
+    );
+  }
+}

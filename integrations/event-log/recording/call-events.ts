@@ -1,0 +1,70 @@
+/** Who waits for a green: vehicles that sensors see, and people at push buttons. */
+import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import {
+  PEDESTRIAN_CALL,
+  PEDESTRIAN_DETECTOR_OFF,
+  PEDESTRIAN_DETECTOR_ON,
+  PHASE_CALL,
+  PHASE_CALL_END,
+} from '../event-codes.ts';
+import type { CabinetEvent } from './cabinet-event.ts';
+import type { EventTeller, Recorded } from './controller-events.ts';
+
+export const callEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+  const vehicles = new Set(
+    intersection.groups.flatMap(({ id, kind }) => (kind === 'pedestrian' ? [] : [id])),
+  );
+  let lamps: Lamps = {};
+  let calling: ReadonlySet<string> = new Set();
+
+  const set = (now: ReadonlySet<string>, at: number): CabinetEvent[] => {
+    const event = (code: number) => (group: string) => {
+      const parameter = numbers.groups.get(group);
+      return parameter === undefined ? [] : [{ at, code, parameter }];
+    };
+    const begun = [...now].filter((group) => !calling.has(group));
+    const ended = [...calling].filter((group) => !now.has(group));
+    calling = now;
+    return [...ended.flatMap(event(PHASE_CALL_END)), ...begun.flatMap(event(PHASE_CALL))];
+  };
+
+  const press = (group: string, code: number, at: number): CabinetEvent[] => {
+    const [channel, phase] = [numbers.calls.get(group), numbers.groups.get(group)];
+    return [
+      ...(channel === undefined ? [] : [{ at, code, parameter: channel }]),
+      ...(phase === undefined || code !== PEDESTRIAN_DETECTOR_ON
+        ? []
+        : [{ at, code: PEDESTRIAN_CALL, parameter: phase }]),
+    ];
+  };
+
+  return {
+    see: (fact, at) => {
+      switch (fact.type) {
+        case 'lamps.shown':
+          lamps = fact.lamps;
+          return set(new Set([...calling].filter((group) => !isGreen(lamps[group]))), at);
+        case 'lamps.input':
+          if (fact.input !== 'call') return [];
+          return press(
+            fact.group,
+            fact.active ? PEDESTRIAN_DETECTOR_ON : PEDESTRIAN_DETECTOR_OFF,
+            at,
+          );
+        case 'arrivals.expected': {
+          // Whoever can go by a green that is lit calls for no other.
+          const waiting = fact.lanes.flatMap((lane) =>
+            lane.vehicles.flatMap(({ groups }) =>
+              groups.some((group) => isGreen(lamps[group])) ? [] : groups,
+            ),
+          );
+          return set(new Set(waiting.filter((group) => vehicles.has(group))), at);
+        }
+        case 'arrivals.lost':
+          return set(new Set(), at);
+        default:
+          return [];
+      }
+    },
+  };
+};

@@ -1,0 +1,40 @@
+/** Which detector channel each loop has: that of its lane in the district file, or else a free one. */
+import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
+import { type IntersectionNumbers, NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+
+export interface DetectorChannels {
+  /** Gives channels to the loops of a step that have none. */
+  readonly learn: (readings: readonly Reading[]) => void;
+  /** Undefined where there are more loops than channels. */
+  readonly of: (loop: string) => number | undefined;
+}
+
+export const detectorChannels = ({
+  stopLines,
+  advances,
+}: Pick<IntersectionNumbers, 'stopLines' | 'advances'>): DetectorChannels => {
+  const filed = new Set([...stopLines.values(), ...advances.values()]);
+  const channels = new Map<string, number>();
+  const taken = new Set<number>();
+  const freeChannel = (): number => {
+    let channel = 1;
+    while (filed.has(channel) || taken.has(channel)) channel += 1;
+    return channel;
+  };
+  return {
+    of: (loop) => channels.get(loop),
+    learn: (readings) => {
+      for (const reading of readings) {
+        if (reading.kind !== 'loop' || channels.has(reading.loop)) continue;
+        const own = (reading.place === 'stopLine' ? stopLines : advances).get(
+          reading.lanes[0] ?? '',
+        );
+        // A lane may have more loops than the file has numbers for.
+        const channel = own === undefined || taken.has(own) ? freeChannel() : own;
+        if (channel > NUMBER_MAX) continue;
+        taken.add(channel);
+        channels.set(reading.loop, channel);
+      }
+    },
+  };
+};

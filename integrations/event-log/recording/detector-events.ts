@@ -1,0 +1,63 @@
+/**
+ * What detectors saw. Only edges that a sensor has reported become events: a count or an occupancy
+ * does not say when a vehicle came.
+ */
+import type {
+  DetectorEdge,
+  Reading,
+  SensorFault,
+} from '../../../protocol/cabinet/sensor-readings.ts';
+import {
+  DETECTOR_ERRATIC,
+  DETECTOR_OFF,
+  DETECTOR_ON,
+  DETECTOR_RESTORED,
+  DETECTOR_STUCK_OFF,
+  DETECTOR_STUCK_ON,
+} from '../event-codes.ts';
+import type { EventTeller, Recorded } from './controller-events.ts';
+import { detectorChannels } from './detector-channels.ts';
+
+const FAULTS: Readonly<Record<SensorFault, number>> = {
+  noActivity: DETECTOR_STUCK_OFF,
+  maxPresence: DETECTOR_STUCK_ON,
+  erraticCounts: DETECTOR_ERRATIC,
+};
+
+export const detectorEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+  const channels = detectorChannels(numbers);
+  // Every node of a shared intersection gets all readings.
+  const isOwn = (reading: Reading) =>
+    reading.kind === 'loop' && intersection.groups.some(({ id }) => id === reading.groups[0]);
+  const event = (loop: string, code: number, at: number) => {
+    const parameter = channels.of(loop);
+    return parameter === undefined ? [] : [{ at, code, parameter }];
+  };
+  const occupied = new Set<string>();
+  /** A loop is on or off, however many vehicles stand on it. */
+  const isChange = ({ loop, isOn }: DetectorEdge): boolean => {
+    if (!isOn) return occupied.delete(loop);
+    const isNew = !occupied.has(loop);
+    occupied.add(loop);
+    return isNew;
+  };
+  return {
+    see: (fact, at) => {
+      switch (fact.type) {
+        case 'sensors.read':
+          channels.learn(fact.readings.filter(isOwn));
+          return (fact.edges ?? [])
+            .filter(isChange)
+            .flatMap(({ loop, isOn, agoS }) =>
+              event(loop, isOn ? DETECTOR_ON : DETECTOR_OFF, at - agoS * 1000),
+            );
+        case 'sensors.failed':
+          return event(fact.sensor, FAULTS[fact.fault], at);
+        case 'sensors.restored':
+          return event(fact.sensor, DETECTOR_RESTORED, at);
+        default:
+          return [];
+      }
+    },
+  };
+};

@@ -1,0 +1,39 @@
+/** Why greens ended: nobody came any more, the maximum was reached, or they were forced off. */
+import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { isShared } from '../../../protocol/district/queries.ts';
+import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
+import type { CabinetEvent } from './cabinet-event.ts';
+import type { EventTeller, Recorded } from './controller-events.ts';
+
+const REASONS = { gapOut: GAP_OUT, maxOut: MAX_OUT } as const;
+
+export const greenEndEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+  const phases = intersection.groups.flatMap(({ id, kind }) => {
+    const phase = numbers.groups.get(id);
+    return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];
+  });
+  // A right of way has a fixed end.
+  const isForced = isShared(intersection);
+  let before: Lamps = {};
+  let ended: { readonly at: number; readonly parameter: number }[] = [];
+  return {
+    see: (fact, at): CabinetEvent[] => {
+      if (fact.type === 'lamps.shown') {
+        const { lamps } = fact;
+        const over = phases.filter(({ id }) => isGreen(before[id]) && !isGreen(lamps[id]));
+        ended.push(...over.map(({ phase }) => ({ at, parameter: phase })));
+        before = lamps;
+        if (!isForced) return [];
+      } else if (fact.type !== 'phases.changed') {
+        // Without a driver or a sequence the lamps ended the green by themselves.
+        if (fact.type === 'lamps.lost' || fact.type === 'lamps.refused') ended = [];
+        return [];
+      }
+      const reason = fact.type === 'phases.changed' ? fact.endedBy : undefined;
+      const code = reason === undefined ? FORCE_OFF : REASONS[reason];
+      const events = ended.map((one) => ({ ...one, code }));
+      ended = [];
+      return events;
+    },
+  };
+};

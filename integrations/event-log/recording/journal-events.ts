@@ -1,0 +1,70 @@
+/**
+ * Turns a journal into the event logs of a district's intersections. A journal has no sensor readings,
+ * so there are no events of detectors, and no calls of vehicles.
+ */
+import type { Fact } from '../../../protocol/cluster/event.ts';
+import { type DistrictNumbers, planNumberIn } from '../../../protocol/district/numbers.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { LogEvent } from '../log-event.ts';
+import type { CabinetEvent } from './cabinet-event.ts';
+import { controllerEvents, type EventTeller } from './controller-events.ts';
+import { type LampEvents, lampEvents } from './lamp-events.ts';
+
+interface Cabinet {
+  readonly device: string;
+  readonly lamps: LampEvents;
+  /** By node. */
+  readonly controllers: ReadonlyMap<string, Required<EventTeller>>;
+}
+
+export interface JournalEvents {
+  /** The events that a line brings; some are earlier than it. */
+  readonly read: (line: JournalLine) => LogEvent[];
+  /** A fact that a journal leaves out. */
+  readonly see: (node: string, fact: Fact, at: number) => LogEvent[];
+}
+
+export const journalEvents = (
+  { intersections }: Pick<District, 'intersections'>,
+  numbers: DistrictNumbers,
+): JournalEvents => {
+  const planNumber = planNumberIn(numbers);
+  const byIntersection = new Map<string, Cabinet>();
+  const byNode = new Map<string, Cabinet>();
+  for (const intersection of intersections) {
+    const own = numbers.intersections.get(intersection.id);
+    if (!own) continue;
+    const recorded = { intersection, numbers: own, planNumber };
+    const nodes = nodesOf(intersection);
+    const cabinet = {
+      device: `${own.device}`,
+      lamps: lampEvents(intersection, own),
+      controllers: new Map(nodes.map((node) => [node, controllerEvents(node, recorded)])),
+    };
+    byIntersection.set(intersection.id, cabinet);
+    for (const node of nodes) byNode.set(node, cabinet);
+  }
+  const logged = ({ device }: Cabinet, events: readonly CabinetEvent[]): LogEvent[] =>
+    events.map((event) => ({ ...event, device }));
+  const see = (node: string, fact: Fact, at: number): LogEvent[] => {
+    const cabinet = byNode.get(node);
+    const controller = cabinet?.controllers.get(node);
+    if (!cabinet || !controller) return [];
+    return logged(cabinet, [...controller.passed(at), ...controller.see(fact, at)]);
+  };
+  return {
+    see,
+    read: (line) => {
+      if (line.kind === 'fact') return see(line.node, line.event, line.t);
+      const cabinet = line.kind === 'lamps' ? byIntersection.get(line.intersection) : undefined;
+      if (line.kind !== 'lamps' || !cabinet) return [];
+      const fact: Fact = { type: 'lamps.shown', lamps: line.lamps };
+      return [
+        ...logged(cabinet, cabinet.lamps.shown(line.t, line.lamps)),
+        ...[...cabinet.controllers.keys()].flatMap((node) => see(node, fact, line.t)),
+      ];
+    },
+  };
+};

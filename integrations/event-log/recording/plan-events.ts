@@ -1,0 +1,72 @@
+/** Which plan the intersection follows, with its cycle, offset and splits. */
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { litBy } from '../../../protocol/district/queries.ts';
+import {
+  CYCLE_LENGTH_CHANGE,
+  MORE_CYCLE_LENGTH,
+  OFFSET_CHANGE,
+  PATTERN_CHANGE,
+  SPLIT_CHANGE_17,
+  SPLIT_CHANGE_FIRST,
+} from '../event-codes.ts';
+import type { CabinetEvent } from './cabinet-event.ts';
+import type { EventTeller, Recorded } from './controller-events.ts';
+
+/** The pattern of NTCIP 1202 for an intersection that follows no plan. */
+const FREE = 254;
+/** Parameters are bytes in many logs. */
+const PARAMETER_MAX = 255;
+const SPLITS_MAX = 32;
+
+export const planEvents = ({ intersection, numbers, planNumber }: Recorded): EventTeller => {
+  let adopted: Plan | undefined;
+  let followed: string | null | undefined;
+  /** The last parameter of each code, because only changes are told. */
+  const last = new Map([[MORE_CYCLE_LENGTH, 0]]);
+
+  const parametersOf = (plan: Plan | undefined): [code: number, parameter: number][] => {
+    const planned = plan?.intersections.find(({ id }) => id === intersection.id);
+    if (!plan || !planned) return [];
+    const { cycleS } = plan;
+    const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
+      const phase = numbers.groups.get(id) ?? Infinity;
+      const stages = intersection.stages.filter((stage) => litBy(stage).includes(id));
+      const own = planned.splits.filter(({ stage }) => stages.some((one) => one.id === stage));
+      const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
+      return splitS > 0 && phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
+    });
+    return [
+      [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
+      [MORE_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
+      [OFFSET_CHANGE, planned.offsetS],
+      // Of a crossing and the vehicles beside it, which share a number, the vehicles count.
+      ...new Map(splits.reverse()),
+    ];
+  };
+
+  return {
+    see: (fact, at): CabinetEvent[] => {
+      if (fact.type === 'replica.restored') adopted = fact.state.plan ?? adopted;
+      if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
+        adopted = fact.command.plan;
+      }
+      if (fact.type !== 'phases.changed') return [];
+      const id = fact.plan ?? null;
+      // A call interrupts a plan, and does not end it.
+      if (id === followed || fact.mode === 'preempted') return [];
+      followed = id;
+      const pattern = id === null ? FREE : planNumber(id);
+      const plan = adopted?.id === id ? adopted : undefined;
+      const all: [number, number][] = [[PATTERN_CHANGE, pattern], ...parametersOf(plan)];
+      return all.flatMap(([code, exact]) => {
+        const parameter = Math.round(exact);
+        const isNews = last.get(code) !== parameter;
+        last.set(code, parameter);
+        return isNews && parameter <= PARAMETER_MAX ? [{ at, code, parameter }] : [];
+      });
+    },
+  };
+};
+
+const splitCode = (phase: number): number =>
+  phase <= 16 ? SPLIT_CHANGE_FIRST + phase - 1 : SPLIT_CHANGE_17 + phase - 17;

@@ -1,0 +1,124 @@
+/** Emergency vehicles, railways and buses: who calls, and when the signal serves the call. */
+import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import {
+  PREEMPT_CALL,
+  PREEMPT_DWELL,
+  PREEMPT_END,
+  PREEMPT_ENTRY,
+  PREEMPT_EXIT,
+  TRANSIT_CALL,
+  TRANSIT_CALL_END,
+} from '../event-codes.ts';
+import type { CabinetEvent } from './cabinet-event.ts';
+import type { EventTeller, Recorded } from './controller-events.ts';
+
+/**
+ * A node that catches up learns of old calls together with their ends, so a call from the log is told
+ * when it has stood for so long. In milliseconds.
+ */
+const STANDING_MS_MIN = 500;
+
+interface Call {
+  readonly group: string;
+  readonly kind: 'preemption' | 'transit';
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly toldMs: number;
+}
+
+const CODES = {
+  preemption: { begin: PREEMPT_CALL, end: PREEMPT_END },
+  transit: { begin: TRANSIT_CALL, end: TRANSIT_CALL_END },
+} as const;
+
+export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+  /** By id, as the node names them. */
+  const calls = new Map<string, Call>();
+  const told = new Set<string>();
+  const numberOf = (group: string): number => numbers.preemptions.get(group) ?? 0;
+  const isKnown = (group: string): boolean => numbers.preemptions.has(group);
+
+  /** Several calls for one group are one to the log. */
+  const isAlone = ({ group, kind }: Call): boolean =>
+    ![...told].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);
+
+  const tell = (now: number): CabinetEvent[] =>
+    [...calls].flatMap(([id, call]) => {
+      if (told.has(id) || now < call.toldMs) return [];
+      const isFirst = isAlone(call);
+      told.add(id);
+      const parameter = numberOf(call.group);
+      return isFirst ? [{ at: call.fromMs, code: CODES[call.kind].begin, parameter }] : [];
+    });
+
+  const end = (id: string, at: number): CabinetEvent[] => {
+    const call = calls.get(id);
+    calls.delete(id);
+    if (!call || !told.delete(id) || !isAlone(call)) return [];
+    return [{ at, code: CODES[call.kind].end, parameter: numberOf(call.group) }];
+  };
+
+  const takeCommand = (command: Command, at: number): CabinetEvent[] => {
+    if (command.kind === 'preempt.clear') return end(command.id, at);
+    if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return [];
+    if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
+    const { id, group, forS } = command;
+    const fromMs = at + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
+    const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
+    const times = { untilMs: fromMs + forS * 1000, toldMs: fromMs + STANDING_MS_MIN };
+    calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
+    return [];
+  };
+
+  const takeInput = ({ group, active }: { group: string; active: boolean }, at: number) => {
+    const id = `local:${group}`;
+    if (!active) return end(id, at);
+    if (!isKnown(group)) return [];
+    const times = { fromMs: at, untilMs: Infinity, toldMs: at };
+    if (!calls.has(id)) calls.set(id, { group, kind: 'preemption', ...times });
+    return tell(at);
+  };
+
+  let shown: Lamps = {};
+  let greenEndMs = 0;
+  let served: string | undefined;
+  const takeStage = ({ mode, call = '' }: { mode: string; call?: string }, at: number) => {
+    const group = mode === 'preempted' ? calls.get(call)?.group : undefined;
+    if (group === served) return [];
+    const exit =
+      served === undefined ? [] : [{ at, code: PREEMPT_EXIT, parameter: numberOf(served) }];
+    served = group;
+    if (group === undefined) return exit;
+    const parameter = numberOf(group);
+    const entry = { at: Math.max(greenEndMs, calls.get(call)?.fromMs ?? at), code: PREEMPT_ENTRY };
+    return [...exit, { ...entry, parameter }, { at, code: PREEMPT_DWELL, parameter }];
+  };
+
+  return {
+    see: (fact, at) => {
+      switch (fact.type) {
+        case 'lamps.shown':
+          if (Object.keys(shown).some((id) => isGreen(shown[id]) && !isGreen(fact.lamps[id]))) {
+            greenEndMs = at;
+          }
+          shown = fact.lamps;
+          return [];
+        case 'lamps.lost':
+          return [...calls.keys()].flatMap((id) => (id.startsWith('local:') ? end(id, at) : []));
+        case 'lamps.input':
+          return fact.input === 'preempt' ? takeInput(fact, at) : [];
+        case 'replica.committed':
+          return takeCommand(fact.command, at);
+        case 'phases.changed':
+          return takeStage(fact, at);
+        default:
+          return [];
+      }
+    },
+    passed: (now) => [
+      ...tell(now),
+      ...[...calls].flatMap(([id, { untilMs }]) => (untilMs <= now ? end(id, untilMs) : [])),
+    ],
+  };
+};

@@ -1,0 +1,24 @@
+/** The detectors of an intersection as `greenwave measures --detectors` reads them. */
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { numbersOf } from '../../../protocol/district/numbers.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+
+/** A line for each phase that vehicles of a lane may use, and each of the lane's loops. */
+export const detectorsText = (district: District, { id, groups }: Intersection): string => {
+  const numbers = numbersOf(district).intersections.get(id);
+  const loops = [
+    ['Advance', numbers?.advances],
+    ['Presence', numbers?.stopLines],
+  ] as const;
+  const rows = groups.flatMap(({ id: group, kind, movements = [] }) => {
+    const lanes = kind === 'pedestrian' ? [] : [...new Set(movements.map(({ from }) => from))];
+    const phase = numbers?.groups.get(group);
+    return lanes.flatMap((lane) =>
+      loops.flatMap(([purpose, channels]) => {
+        const channel = channels?.get(lane);
+        return channel === undefined ? [] : [[numbers?.device, phase, purpose, channel].join(',')];
+      }),
+    );
+  });
+  return ['DeviceId,Phase,Function,Parameter', ...rows, ''].join('\n');
+};

@@ -1,0 +1,31 @@
+/** Writes an event log as files of an hour each, as Econolite's controllers do. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
+import type { CabinetLog } from '../cabinet/read-cabinet-log.ts';
+import type { LogEvent } from '../log-event.ts';
+import { econoliteBytes, econoliteHeader, econoliteName, hourOf } from './econolite-bytes.ts';
+
+/** A file of the same hour is replaced. */
+export const writeEconolite = async (
+  { device, phases, read }: CabinetLog,
+  { folder, since }: { readonly folder: string; readonly since: number },
+): Promise<void> => {
+  makeWritableFolder(folder);
+  let hour = Number.NaN;
+  let events: LogEvent[] = [];
+  const write = () => {
+    if (events.length === 0) return;
+    const bytes = [econoliteHeader(device, hour, phases), econoliteBytes(events, hour)];
+    writeFileSync(join(folder, econoliteName(device, hour)), Buffer.concat(bytes));
+    events = [];
+  };
+  for await (const some of read({ since })) {
+    for (const event of some) {
+      if (hourOf(event.at) !== hour) write();
+      hour = hourOf(event.at);
+      events.push(event);
+    }
+  }
+  write();
+};

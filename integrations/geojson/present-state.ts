@@ -1,0 +1,76 @@
+/** Reads what `greenwave status --json` printed, to draw it on a map. */
+import { alarmText } from '../../protocol/alarm-rows.ts';
+import { type Static, Type } from '../../protocol/schema.ts';
+import { schemaCheck } from '../../protocol/schema-check.ts';
+import { contentOf } from '../../runtime/files/file-content.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+
+const text = Type.String();
+/** A text or null. */
+const known = Type.Unknown();
+
+const statusSchema = Type.Object({
+  nodes: Type.Array(Type.Object({ node: text, district: known, intersection: known })),
+  forecasts: Type.Array(
+    Type.Object({
+      intersection: text,
+      groups: Type.Array(Type.Object({ group: text, isGreen: Type.Boolean() })),
+    }),
+  ),
+  alarms: Type.Array(
+    Type.Object({
+      alarm: text,
+      about: Type.Optional(text),
+      sinceMs: Type.Number(),
+      nodes: Type.Array(text),
+    }),
+  ),
+  orders: Type.Array(Type.Object({ intersection: text, order: text, of: Type.Optional(text) })),
+});
+const isStatus = schemaCheck(statusSchema);
+
+/** An intersection at the time of the status. */
+export interface PresentState {
+  /** The nodes that were heard. */
+  readonly nodes: readonly string[];
+  readonly green: readonly string[];
+  readonly alarms: readonly string[];
+  readonly orders: readonly string[];
+}
+
+/** `-` is standard input. The result gives the state of an intersection of the district. */
+export const presentStates = (file: string, district: string) => {
+  const status = statusIn(file);
+  const heard = status.nodes.filter((one) => one.district === null || one.district === district);
+  if (heard.length === 0) throw new OperatorError(`${file}: it has no node of ${district}`);
+  return (id: string): PresentState => {
+    const isHere = ({ intersection }: { readonly intersection: unknown }) => intersection === id;
+    const nodes = heard.filter(isHere).map(({ node }) => node);
+    const greens = status.forecasts
+      .filter(isHere)
+      .flatMap(({ groups }) => groups.filter(({ isGreen }) => isGreen))
+      .map(({ group }) => group);
+    return {
+      nodes,
+      green: [...new Set(greens)],
+      alarms: status.alarms
+        .filter((alarm) => alarm.nodes.some((node) => nodes.includes(node)))
+        .map(alarmText),
+      orders: status.orders
+        .filter(isHere)
+        .map(({ order, of }) => (of === undefined ? order : `${order} ${of}`)),
+    };
+  };
+};
+
+const statusIn = (file: string): Static<typeof statusSchema> => {
+  const content = contentOf(file === '-' ? '/dev/stdin' : file).toString();
+  let value: unknown;
+  try {
+    value = JSON.parse(content);
+  } catch {
+    value = undefined;
+  }
+  if (isStatus.isValid(value)) return value;
+  throw new OperatorError(`${file} is not what greenwave status --json prints`);
+};

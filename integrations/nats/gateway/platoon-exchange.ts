@@ -1,0 +1,47 @@
+/**
+ * Exchanges forecasts of platoons with the districts at the borders: `integrations/nats/border-forecasts.ts` on
+ * the observer of the district, the clock of this host, and the NATS server. Nothing is stored, and
+ * nothing waits for an answer.
+ */
+import type { NatsConnection, Subscription } from '@nats-io/transport-node';
+import type { GreenwaveNode } from '../../../actors/node.ts';
+import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { BorderForecasts } from '../border-forecasts.ts';
+import { bytesOf } from '../messages.ts';
+import { subjectsOf, tokenOf } from '../subjects.ts';
+
+interface ExchangeOptions {
+  readonly district: District;
+  /** The observer through which the gateway follows the district. */
+  readonly node: GreenwaveNode;
+  readonly connection: NatsConnection;
+}
+
+/** Returns the function that ends it. */
+export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions): (() => void) => {
+  const forecasts = new BorderForecasts(district);
+  const own = subjectsOf(tokenOf(district.name));
+  let isClosed = false;
+  node.watch((emitted) => {
+    // Messages of nodes pass here, too.
+    const event = emitted as BusEvent;
+    if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
+    for (const { district: to, message } of forecasts.tell(event, Date.now())) {
+      connection.publish(own.platoons(to), bytesOf(message));
+    }
+  });
+  const subscriptions = forecasts.districts.map((from): Subscription => {
+    const subject = subjectsOf(tokenOf(from)).platoons(district.name);
+    return connection.subscribe(subject, {
+      callback: (_, { data }) => {
+        const forecast = forecasts.hear(data, from, Date.now());
+        if (forecast) node.tell(forecast);
+      },
+    });
+  });
+  return () => {
+    isClosed = true;
+    for (const one of subscriptions) one.unsubscribe();
+  };
+};

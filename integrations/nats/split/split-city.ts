@@ -1,0 +1,143 @@
+/**
+ * Makes districts of a city: files that stand alone, each with its part of the plans, and with the
+ * streets that lead over its borders.
+ */
+import type { Border, DistrictFile, Link } from '../../../protocol/district/district.ts';
+import { numbersOf } from '../../../protocol/district/numbers.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import { type Discovery, discoveryDefault } from '../../../protocol/district/timing.ts';
+import type { Place } from './bisection.ts';
+import { couplingOf } from './coupling.ts';
+import { partition } from './partition.ts';
+
+export interface Split {
+  readonly districts: readonly DistrictFile[];
+  /** The part of the coupling of all links that lies on borders. */
+  readonly lostCoupling: number;
+}
+
+/** `most`: how many intersections a district may have. The same city always gives the same districts. */
+export const splitCity = (city: DistrictFile, most: number): Split => {
+  const { intersections, links = [] } = city;
+  const places = new Map(intersections.map(({ id }, k) => [id, k]));
+  const coupled = intersections.map(() => new Map<number, number>());
+  for (const link of links) {
+    const [a, b] = [places.get(link.from), places.get(link.to)];
+    const [from, to] = [intersections[a ?? -1], intersections[b ?? -1]];
+    if (a === undefined || b === undefined || a === b || !from || !to) continue;
+    const coupling = couplingOf(link, from, to);
+    for (const [one, other] of [[a, b] as const, [b, a] as const]) {
+      coupled[one]?.set(other, (coupled[one].get(other) ?? 0) + coupling);
+    }
+  }
+  const parts = partition(
+    intersections.map(({ position }, k): Place => ({ position, coupled: coupled[k] ?? new Map() })),
+    most,
+  );
+  const owners = new Map<string, number>();
+  parts.forEach((part, district) => {
+    for (const place of part) owners.set(intersections[place]?.id ?? '', district);
+  });
+  return {
+    districts: districtsOf(city, parts, owners),
+    lostCoupling: lostOf(coupled, parts),
+  };
+};
+
+const districtsOf = (
+  city: DistrictFile,
+  parts: readonly (readonly number[])[],
+  owners: ReadonlyMap<string, number>,
+): DistrictFile[] => {
+  const { name, intersections, plans = [], discovery } = city;
+  const { $schema, expect, links: _links, borders: _borders, ...others } = city;
+  const names = parts.map((_, k) => nameOf(name, k, parts.length));
+  const streets = streetsOf(city, names, owners);
+  // Without numbers of its own, each district would count from 1.
+  const { intersections: numbers } = numbersOf({ intersections });
+  return parts.map((part, k) => {
+    const members = part.flatMap((place) => intersections[place] ?? []);
+    const isHere = ({ id }: { readonly id: string }) => owners.get(id) === k;
+    const own = plans.map((plan) => ({
+      ...plan,
+      intersections: plan.intersections.filter(isHere),
+    }));
+    const { links = [], borders = [] } = streets[k] ?? {};
+    return {
+      ...others,
+      name: names[k] ?? name,
+      expect: members.reduce((sum, one) => sum + nodesOf(one).length, 0),
+      intersections: members.map(({ id, ...rest }) => ({
+        id,
+        number: numbers.get(id)?.device ?? 0,
+        ...rest,
+      })),
+      links,
+      ...(borders.length > 0 && { borders }),
+      ...(plans.length > 0 && { plans: own.filter((plan) => plan.intersections.length > 0) }),
+      discovery: discoveryOf(k, discovery),
+    };
+  });
+};
+
+const NAME_MAX = 64;
+
+/** `town-07`, within the length of names. */
+const nameOf = (city: string, place: number, count: number): string => {
+  if (count === 1) return city;
+  const end = `-${`${place + 1}`.padStart(`${count}`.length, '0')}`;
+  return `${[...city].slice(0, NAME_MAX - end.length).join('')}${end}`;
+};
+
+/**
+ * Names keep districts apart already. With addresses of their own, switches do not send the
+ * multicast of one to the hosts of another.
+ */
+const discoveryOf = (place: number, given: Partial<Discovery> = {}): Discovery => {
+  const { address, ...ports } = { ...discoveryDefault, ...given };
+  const network = address.split('.').slice(0, 2).join('.');
+  const host = place + 1;
+  return { address: `${network}.${host >> 8}.${host & 255}`, ...ports };
+};
+
+interface Streets {
+  readonly links: Link[];
+  readonly borders: Border[];
+}
+
+/** The streets of each district. One whose end is unknown stays with the other end. */
+const streetsOf = (
+  { links = [], borders = [] }: DistrictFile,
+  names: readonly string[],
+  owners: ReadonlyMap<string, number>,
+): readonly Streets[] => {
+  const streets = names.map((): Streets => ({ links: [], borders: [] }));
+  for (const link of links) {
+    const [from, to] = [owners.get(link.from), owners.get(link.to)];
+    if (from === to || from === undefined || to === undefined) {
+      streets[from ?? to ?? 0]?.links.push(link);
+      continue;
+    }
+    streets[from]?.borders.push({ ...link, district: names[to] ?? '' });
+    streets[to]?.borders.push({ ...link, district: names[from] ?? '' });
+  }
+  for (const border of borders) {
+    streets[owners.get(border.from) ?? owners.get(border.to) ?? 0]?.borders.push(border);
+  }
+  return streets;
+};
+
+const lostOf = (
+  coupled: readonly ReadonlyMap<number, number>[],
+  parts: readonly (readonly number[])[],
+): number => {
+  const owner = new Map(parts.flatMap((part, k) => part.map((place) => [place, k] as const)));
+  let [all, lost] = [0, 0];
+  coupled.forEach((others, place) => {
+    for (const [near, coupling] of others) {
+      all += coupling;
+      if (owner.get(near) !== owner.get(place)) lost += coupling;
+    }
+  });
+  return all === 0 ? 0 : lost / all;
+};

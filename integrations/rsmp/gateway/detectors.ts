@@ -1,0 +1,48 @@
+/**
+ * The detector logics of an intersection: one for each lane of the district file, with the number of
+ * its stop-line detector. A file that describes no lanes has one for each approach from which
+ * movements come, in their order.
+ */
+import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
+
+export interface DetectorLogic {
+  readonly number: number;
+  /** The lane or approach, by which orders name all that senses there. */
+  readonly of: string;
+  readonly groups: readonly string[];
+}
+
+export const detectorLogics = (
+  { groups, lanes = [] }: Intersection,
+  { stopLines }: Pick<IntersectionNumbers, 'stopLines'>,
+): DetectorLogic[] => {
+  const logic = (of: string, number: number): DetectorLogic => {
+    const served = groups.filter(({ movements = [] }) => movements.some(({ from }) => from === of));
+    return { of, number, groups: served.map(({ id }) => id) };
+  };
+  if (lanes.length > 0) {
+    return lanes.flatMap(({ id }) => {
+      const number = stopLines.get(id);
+      return number === undefined ? [] : [logic(id, number)];
+    });
+  }
+  const vehicles = groups.filter(({ kind }) => kind !== 'pedestrian');
+  const from = vehicles.flatMap(({ movements = [] }) => movements.map((one) => one.from));
+  return [...new Set(from)].map((of, k) => logic(of, k + 1));
+};
+
+/** The detector logic to which a reading belongs. */
+export const logicOf = (
+  logics: readonly DetectorLogic[],
+  reading: Reading,
+): DetectorLogic | undefined => {
+  const isVehicle = reading.kind === 'vehicle';
+  const lanes = isVehicle ? [reading.lane] : reading.lanes;
+  const groups = isVehicle ? [reading.group] : reading.groups;
+  return (
+    logics.find(({ of }) => lanes.includes(of)) ??
+    logics.find((logic) => logic.groups.some((group) => groups.includes(group)))
+  );
+};

@@ -1,0 +1,62 @@
+/** Which alarms of the exchange list the standing alarms of a district are, at one intersection. */
+import type { DistrictAlarm } from '../../../protocol/alarms.ts';
+import type { SensorFault } from '../../../protocol/cabinet/sensor-readings.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Component, RaisedAlarm } from '../session/equipment.ts';
+import type { IntersectionView } from './intersection-view.ts';
+
+const MAIN: Component = { kind: 'controller', number: 0 };
+
+/** Those about the whole controller. */
+const CODES: Readonly<Record<string, string>> = {
+  lampsLost: 'A0001',
+  nodeLost: 'A0001',
+  storeFailed: 'A0002',
+  sensorsSilent: 'A0002',
+  lampsMismatched: 'A0003',
+  leaderless: 'A0005',
+  lampsLatched: 'A0006',
+};
+const OTHER = 'A0009';
+
+const LOGIC_ERRORS: Readonly<Record<SensorFault, string>> = {
+  noActivity: 'always_off',
+  maxPresence: 'always_on',
+  erraticCounts: 'intermittent',
+};
+
+export const raisedAlarms = (
+  all: readonly DistrictAlarm[],
+  view: IntersectionView,
+): RaisedAlarm[] => {
+  const nodes = nodesOf(view.intersection);
+  return all.flatMap((alarm) => {
+    // The others tell that a node is lost, because it cannot.
+    const node = alarm.alarm === 'nodeLost' ? (alarm.about ?? '') : alarm.node;
+    if (!nodes.includes(node)) return [];
+    const isAcknowledged = alarm.by !== undefined;
+    if (alarm.alarm === 'sensorFailed') return [{ ...sensorAlarm(alarm, view), isAcknowledged }];
+    const code = Object.hasOwn(CODES, alarm.alarm) ? CODES[alarm.alarm] : undefined;
+    return [{ component: MAIN, code: code ?? OTHER, details: {}, isAcknowledged }];
+  });
+};
+
+/** A sensor is a push button, or belongs to the lane that its name contains. */
+const sensorAlarm = (
+  { about = '', reason }: DistrictAlarm,
+  { own, detectors }: IntersectionView,
+): Omit<RaisedAlarm, 'isAcknowledged'> => {
+  const [, crossing = ''] = /^people (.*)$/s.exec(about) ?? [];
+  const group = own.groups.get(crossing);
+  if (group !== undefined) {
+    return { component: { kind: 'group', number: group }, code: 'A0101', details: {} };
+  }
+  const logic = detectors.find(({ of }) => about.split(/[ ~]/).includes(of));
+  if (!logic) return { component: MAIN, code: OTHER, details: {} };
+  const logicerror = LOGIC_ERRORS[reason as SensorFault] ?? 'intermittent';
+  return {
+    component: { kind: 'detector', number: logic.number },
+    code: 'A0302',
+    details: { detector: about, type: 'loop', errormode: 'off', manual: 'False', logicerror },
+  };
+};

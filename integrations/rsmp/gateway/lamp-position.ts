@@ -1,0 +1,62 @@
+/**
+ * What the lamps of an intersection do as a whole, and since when each shows what it shows. Flashing
+ * counts as ordered while the order stands, and until the lamps have followed its end.
+ */
+import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Position } from '../exchange-list/controller.ts';
+
+/** What people have ordered instead of signals. */
+export type Ordered = 'flash' | 'dark' | undefined;
+
+/** How long lamps may flash after the end of an order. In milliseconds. */
+const RETURN_MS = 60_000;
+
+export class LampPosition {
+  #lamps: Lamps | undefined;
+  readonly #sinceMs = new Map<string, number>();
+  #position: Position | undefined;
+  #orderedMs = Number.NEGATIVE_INFINITY;
+
+  get lamps(): Lamps | undefined {
+    return this.#lamps;
+  }
+
+  show(lamps: Lamps | undefined, nowMs: number): void {
+    const before = this.#lamps;
+    for (const [group, lamp] of Object.entries(lamps ?? {})) {
+      const former = before?.[group];
+      // A protected green may go on as a permissive one.
+      const isSame = lamp === former || (isGreen(lamp) && isGreen(former));
+      if (!isSame) this.#sinceMs.set(group, nowMs);
+    }
+    this.#lamps = lamps;
+  }
+
+  /** How long a group has shown its lamp. In seconds. */
+  sinceS(group: string, nowMs: number): number {
+    return (nowMs - (this.#sinceMs.get(group) ?? nowMs)) / 1000;
+  }
+
+  position(ordered: Ordered, nowMs: number): Position | undefined {
+    const shown = Object.values(this.#lamps ?? {});
+    if (shown.length === 0) {
+      this.#position = undefined;
+      return undefined;
+    }
+    this.#position = this.#next(shown, ordered, nowMs);
+    return this.#position;
+  }
+
+  #next(shown: readonly Lamp[], ordered: Ordered, nowMs: number): Position {
+    if (!shown.every((lamp) => isFlashing(lamp) || lamp === 'dark')) {
+      const isStarting = this.#position !== undefined && this.#position !== 'control';
+      return isStarting && !shown.some(isGreen) ? 'startup' : 'control';
+    }
+    const isDark = shown.every((lamp) => lamp === 'dark');
+    if (ordered !== undefined && isDark === (ordered === 'dark')) {
+      this.#orderedMs = nowMs;
+      return ordered;
+    }
+    return nowMs - this.#orderedMs < RETURN_MS ? 'startup' : 'failure';
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * The messages of the core protocol, as JSON Schemas of our own that are types at the same time. They
+ * bound what a stranger may send: texts, lists and the whole message. Fields that are not named here
+ * are allowed, and not read.
+ */
+import { type Static, Type } from '../../../protocol/schema.ts';
+import { schemaCheck } from '../../../protocol/schema-check.ts';
+
+/** The longest message, in bytes. */
+export const MESSAGE_BYTES_MAX = 262_144;
+const ITEMS_MAX = 500;
+
+const id = Type.String({ minLength: 1, maxLength: 64 });
+const name = Type.String({ minLength: 1, maxLength: 100 });
+const code = Type.String({ minLength: 1, maxLength: 10 });
+const text = Type.String({ maxLength: 4000 });
+const list = <T extends Parameters<typeof Type.Array>[0]>(items: T) =>
+  Type.Array(items, { minItems: 1, maxItems: ITEMS_MAX });
+const statusName = { sCI: code, n: name };
+
+const body = {
+  Version: Type.Object({
+    mId: id,
+    RSMP: list(Type.Object({ vers: code })),
+    siteId: list(Type.Object({ sId: name })),
+    SXL: code,
+  }),
+  Watchdog: Type.Object({ mId: id, wTs: name }),
+  MessageAck: Type.Object({ oMId: id }),
+  MessageNotAck: Type.Object({ oMId: id, rea: Type.Optional(text) }),
+  AggregatedStatusRequest: Type.Object({ mId: id, cId: name }),
+  StatusRequest: Type.Object({ mId: id, cId: name, sS: list(Type.Object(statusName)) }),
+  StatusSubscribe: Type.Object({
+    mId: id,
+    cId: name,
+    sS: list(
+      Type.Object({
+        ...statusName,
+        uRt: Type.String({ pattern: '^\\d{1,6}(\\.\\d{1,3})?$' }),
+        // Before 3.1.5 there is none, and some supervisors send a text.
+        sOc: Type.Optional(Type.Union([Type.Boolean(), Type.String({ maxLength: 5 })])),
+      }),
+    ),
+  }),
+  StatusUnsubscribe: Type.Object({ mId: id, cId: name, sS: list(Type.Object(statusName)) }),
+  CommandRequest: Type.Object({
+    mId: id,
+    cId: name,
+    arg: list(Type.Object({ cCI: code, n: name, cO: name, v: text })),
+  }),
+  Alarm: Type.Object({
+    mId: id,
+    cId: name,
+    aCId: code,
+    aSp: Type.String({ pattern: '^([Rr]equest|[Aa]cknowledge|[Ss]uspend|[Rr]esume|[Ii]ssue)$' }),
+  }),
+} as const;
+
+type Bodies = typeof body;
+/** A message that a supervisor may send to a site. */
+export type SupervisorMessage = {
+  [K in keyof Bodies]: { readonly type: K } & Static<Bodies[K]>;
+}[keyof Bodies];
+export type MessageOf<K extends SupervisorMessage['type']> = Extract<
+  SupervisorMessage,
+  { type: K }
+>;
+
+const checks = Object.fromEntries(
+  Object.entries(body).map(([type, schema]) => [type, schemaCheck(schema)]),
+);
+const envelope = schemaCheck(
+  Type.Object({ mType: Type.Literal('rSMsg'), type: name, mId: Type.Optional(id) }),
+);
+
+/** `id`: of the message that has the problem, if it could be read. */
+export type Received =
+  | { readonly message: SupervisorMessage }
+  | { readonly problem: string; readonly id?: string };
+
+/** Reads a message of a supervisor. Never throws. */
+export const readMessage = (text: string): Received => {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return { problem: 'it is not JSON' };
+  }
+  if (!envelope.isValid(value)) return { problem: 'it is no RSMP message' };
+  const { type, mId } = value;
+  const known = mId === undefined ? {} : { id: mId };
+  const check = Object.hasOwn(checks, type) ? checks[type] : undefined;
+  if (!check) return { problem: `Unknown message ${type}`, ...known };
+  if (check.isValid(value)) return { message: value as unknown as SupervisorMessage };
+  const [error] = check.errors(value, 1);
+  return {
+    problem: `${type}${error?.instancePath ?? ''} ${error?.message ?? 'is wrong'}`,
+    ...known,
+  };
+};

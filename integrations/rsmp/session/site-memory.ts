@@ -1,0 +1,22 @@
+/** What a site keeps beyond a restart of its process: its alarms, and what a supervisor has missed. */
+import { recordOf, type Static, Type } from '../../../protocol/schema.ts';
+
+const keptAlarmSchema = Type.Object({
+  component: Type.Object({
+    kind: Type.Enum(['controller', 'group', 'detector']),
+    number: Type.Integer({ minimum: 0 }),
+  }),
+  code: Type.String({ pattern: '^A\\d{4}$' }),
+  isActive: Type.Boolean(),
+  isAcknowledged: Type.Boolean(),
+  isSuspended: Type.Boolean(),
+  details: recordOf(Type.String()),
+  changedMs: Type.Number(),
+});
+export type KeptAlarm = Static<typeof keptAlarmSchema>;
+
+export const siteMemorySchema = Type.Object({
+  alarms: Type.Array(keptAlarmSchema, { maxItems: 10_000 }),
+  missed: Type.Array(Type.Object({ type: Type.String() }), { maxItems: 20_000 }),
+});
+export type SiteMemory = Static<typeof siteMemorySchema>;

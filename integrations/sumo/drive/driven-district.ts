@@ -1,0 +1,72 @@
+/** Makes the district of a SUMO scenario, as `greenwave drive` runs it. */
+
+import type { DriveSettings } from '../../../cli/output/drive-text.ts';
+import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import { importNetwork } from '../import/import-network.ts';
+import type { TimesWanted } from '../import/signal-times.ts';
+import type { SumoScenario } from '../scenario.ts';
+import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
+import { CITY_AHEAD_S } from './drive-run.ts';
+
+/** Minimum green by default. */
+export const MIN_GREEN_S = 5;
+
+/** The district of a scenario, with the times and the control of this run. */
+export const districtOf = (
+  scenario: SumoScenario,
+  settings: Parameters<typeof filedDistrict>[1],
+  tell?: Parameters<typeof filedDistrict>[2],
+): District => soundDistrict(filedDistrict(scenario, settings, tell), scenario);
+
+export const filedDistrict = (
+  { roads, network, beginS }: SumoScenario,
+  {
+    control,
+    amber,
+    redClearance: clearance,
+    minGreen,
+    forecasts,
+  }: Pick<DriveSettings, 'control' | 'amber' | 'redClearance' | 'minGreen' | 'forecasts'>,
+  tell?: (warnings: readonly Warning[]) => void,
+): DistrictFile => {
+  const times: TimesWanted = {
+    ...(amber !== undefined && { amberS: amber }),
+    // A fixed program keeps its own, like SUMO's.
+    ...((control === 'fixed' || clearance === 'network') && { asFiled: true }),
+    ...(clearance !== 'network' &&
+      (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
+    ...((control !== 'fixed' || minGreen !== MIN_GREEN_S) && { minGreenS: minGreen }),
+  };
+  const { district: made, warnings } = importRoads(network, roads, times);
+  tell?.(warnings);
+  const intersections = made.intersections.map((one) => ({
+    ...one,
+    programs: (one.programs ?? []).map((program) => ({
+      ...program,
+      offsetS: program.offsetS + CITY_AHEAD_S - beginS,
+    })),
+    control,
+    ...(!forecasts && { forecasts }),
+  }));
+  return { ...made, intersections };
+};
+
+export const soundDistrict = (filed: DistrictFile, { file }: SumoScenario): District => {
+  const result = checkDistrict(filed);
+  if ('district' in result) return result.district;
+  const problems = result.problems.map(({ path, message }) => `  ${path.join('.')}: ${message}`);
+  throw new OperatorError(`${file} makes no sound district:\n${problems.join('\n')}`);
+};
+
+/** Names the network when none of its lights can be served. */
+const importRoads = (file: string, roads: SumoNetwork, times: TimesWanted) => {
+  try {
+    return importNetwork(roads, { name: 'driven', isNumbered: true, ...times });
+  } catch (error) {
+    throw error instanceof NetworkError ? new OperatorError(`${file}: ${error.message}`) : error;
+  }
+};

@@ -1,0 +1,53 @@
+/** Runs a scenario under SUMO's own programs, without any node, for comparisons. */
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { SumoError } from '../error.ts';
+import { type OwnTimes, ownProgramsFile } from '../own-programs.ts';
+import { findSumo } from '../program.ts';
+import { Results } from '../results.ts';
+import type { SumoScenario } from '../scenario.ts';
+
+export interface OwnOptions extends OwnTimes {
+  readonly seed: number;
+  readonly teleportS: number;
+}
+
+/** Rejects with `SumoError`, and leaves nothing behind. */
+export const runOwnPrograms = async (scenario: SumoScenario, options: OwnOptions) => {
+  const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
+  const programs = join(folder, 'programs.add.xml');
+  const { beginS, endS, file, additional } = scenario;
+  try {
+    const results = await Results.in(folder, scenario);
+    await writeFile(programs, ownProgramsFile(scenario.roads, options));
+    await promisify(execFile)(findSumo('sumo', process.env), [
+      '-c',
+      file,
+      '--additional-files',
+      [...additional, programs].join(','),
+      '--begin',
+      `${beginS}`,
+      ...(endS === undefined ? [] : ['--end', `${endS}`]),
+      '--seed',
+      `${options.seed}`,
+      '--time-to-teleport',
+      `${options.teleportS}`,
+      '--no-step-log',
+      'true',
+      '--no-warnings',
+      'true',
+      '--xml-validation',
+      'never',
+      ...results.args,
+    ]);
+    return await results.read();
+  } catch (error) {
+    const { stderr } = error as { stderr?: string };
+    throw stderr === undefined ? error : new SumoError(`SUMO failed on ${file}:\n${stderr.trim()}`);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+};

@@ -1,0 +1,57 @@
+/** `greenwave export --sumo`: the signal programs of a district, for a SUMO network. */
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { unreadable } from '../../../runtime/files/district-file.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { actuatedControllers } from '../../synchro/actuation.ts';
+import { SynchroError } from '../../synchro/tables.ts';
+import { utdfText } from '../../synchro/utdf-text.ts';
+import { SumoError } from '../error.ts';
+import { networkText } from '../files.ts';
+import { degreesWarnings } from '../import/network-in-degrees.ts';
+import { programFile } from '../program-file.ts';
+import { NetworkError, readSumoNetwork } from '../sumo-network.ts';
+import { exportPrograms } from './export-programs.ts';
+
+/** Synchro’s file, from which programs with sensors are made, and its timing plan. */
+export interface SensorTiming {
+  readonly file: string;
+  readonly plan: string | undefined;
+}
+
+/** Throws `OperatorError` when a file cannot be read, or the network has none of the district's lights. */
+export const sumoExport = async (
+  { intersections }: District,
+  file: string,
+  timing?: SensorTiming,
+) => {
+  const network = await reading(file, () => readSumoNetwork(networkText(file)));
+  const controllers =
+    timing &&
+    (await reading(timing.file, async () =>
+      actuatedControllers(await utdfText(timing.file), timing.plan),
+    ));
+  const { programs, warnings } = exportPrograms(intersections, network, controllers);
+  if (programs.length === 0) {
+    const [first] = warnings;
+    throw new OperatorError(
+      `${file} has no light for a program of the district (${first?.place}: ${first?.message}); name the network of the same streets`,
+    );
+  }
+  return {
+    text: programFile(programs),
+    count: programs.length,
+    noun: 'program',
+    warnings: [...degreesWarnings(network), ...warnings],
+  };
+};
+
+const reading = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
+  try {
+    return await read();
+  } catch (error) {
+    if ([NetworkError, SumoError, SynchroError].some((kind) => error instanceof kind)) {
+      throw new OperatorError(`${file}: ${(error as Error).message}; nothing was exported`);
+    }
+    throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadable(file, error);
+  }
+};

@@ -1,0 +1,88 @@
+/**
+ * Makes a network of a map of OpenStreetMap: SUMO’s `netconvert` does the work, in a folder that is
+ * removed afterwards.
+ *
+ * The map may come from a stranger, and a document type could make `netconvert` fetch files. So it
+ * gets a copy that our own parser has read, which refuses them. The copy also has a name without
+ * commas, at which `netconvert` would part it.
+ */
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { SumoError } from '../error.ts';
+import { networkText } from '../files.ts';
+import { findSumo } from '../program.ts';
+import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
+import { xmlReader } from '../xml.ts';
+
+/** Whether a text begins as a map of OpenStreetMap does. */
+export const isStreetMap = (head: string): boolean =>
+  /^\s*(<\?xml[^>]*>\s*)?(<!--[\s\S]*?-->\s*)*<osm[\s>]/.test(head);
+
+const OPTIONS = [
+  '--xml-validation',
+  'never',
+  '--no-warnings',
+  // Maps show signals beside the crossing, where each street stops.
+  '--tls.guess-signals',
+  '--tls.discard-simple',
+  '--tls.join',
+  '--junctions.join',
+  '--geometry.remove',
+  '--ramps.guess',
+  '--sidewalks.guess',
+  '--crossings.guess',
+];
+
+/** Throws `SumoError` when `netconvert` is missing or fails, or the map has no signals. */
+export const networkOfStreetMap = async (file: string): Promise<SumoNetwork> => {
+  const program = findSumo('netconvert', process.env);
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-map-'));
+  try {
+    const [map, network] = [join(folder, 'map.osm'), join(folder, 'map.net.xml')];
+    await copyMap(file, map);
+    const files = ['--osm-files', map, '--output-file', network];
+    await promisify(execFile)(program, [...OPTIONS, ...files], { cwd: folder }).catch(
+      ({ stderr = '', message }: { stderr?: string; message: string }) => {
+        throw new SumoError(`netconvert failed: ${stderr.trim() || message}`);
+      },
+    );
+    return await readSumoNetwork(networkText(network));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+};
+
+const copyMap = async (from: string, to: string): Promise<void> => {
+  const copy = await open(to, 'wx');
+  try {
+    if (!(await copySignals(from, copy))) {
+      throw new SumoError('the map has no traffic signals (highway=traffic_signals)');
+    }
+  } finally {
+    await copy.close();
+  }
+};
+
+/** Whether there are any. */
+const copySignals = async (from: string, copy: FileHandle): Promise<boolean> => {
+  let hasSignals = false;
+  const reader = xmlReader({
+    open: (name, { k, v }) => {
+      const isPlace = name === 'tag' && (k === 'highway' || k === 'crossing');
+      if (isPlace && v?.includes('traffic_signals')) hasSignals = true;
+    },
+    fail: (message) => {
+      throw new SumoError(message);
+    },
+  });
+  for await (const piece of networkText(from)) {
+    reader.write(piece);
+    await copy.write(piece);
+  }
+  reader.end();
+  return hasSignals;
+};

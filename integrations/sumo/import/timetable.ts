@@ -1,0 +1,308 @@
+/**
+ * Reads the timetable of a program: when each signal group is green within its cycle.
+ *
+ * Files often lack what lamps need: a yellow, a red between two greens, the time that people take to
+ * walk across. It is taken from the green that ends, so that the cycle and all other greens stay as
+ * they are. Only where the red after it is long enough does a green stay whole.
+ */
+import type { Problem } from '../../../protocol/assert.ts';
+import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
+import type { Group, Program, Timetable } from '../../../protocol/district/district.ts';
+import {
+  type Part,
+  RED_S_MIN,
+  runsOf,
+  timetableProblems,
+} from '../../../protocol/district/timetable.ts';
+import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import { isYellow, type SumoProgram } from '../signal-programs.ts';
+import type { JudgedPhase } from './phases.ts';
+import type { Pairs, SignalGroup } from './signal-groups.ts';
+import { type FiledTimes, type TimesWanted, withShortGreens } from './signal-times.ts';
+
+/** A green of the file. */
+interface Shown {
+  readonly group: string;
+  readonly parts: readonly Part[];
+  /** The yellow that follows. */
+  readonly yellowS: number;
+  readonly isEndless: boolean;
+  /**
+   * Whether it ends here and not in the file, because a protected turn goes on there while the
+   * oncoming traffic starts.
+   */
+  readonly isCut?: true;
+}
+
+/** The greens of a program as its file has them. */
+export interface Course {
+  readonly cycleS: number;
+  readonly shown: readonly Shown[];
+  /** How long after this green its foes begin; the length of the cycle if it has none. */
+  readonly gapS: (green: Shown) => number;
+}
+
+/** The greens of the program to which these phases belong. */
+export const courseOf = (
+  groups: readonly SignalGroup[],
+  phases: readonly JudgedPhase[],
+  pairs: Pairs,
+): Course => {
+  const cycleS = rounded(phases.reduce((sum, { phase }) => sum + phase.durationS, 0));
+  const table = conflictsOf(pairs);
+  const whole = groups.flatMap((group) => shownBy(group, phases, cycleS));
+  const starts = whole.flatMap(({ group, parts, isEndless }) =>
+    parts.flatMap(({ permissive, fromS }, k) => {
+      const isStart = k === 0 ? !isEndless : !permissive && parts[k - 1]?.permissive;
+      return isStart ? [{ group, permissive, atS: fromS }] : [];
+    }),
+  );
+  /** When the next foe of a group begins, counted from `atS`. */
+  const nextFoeS: NextFoe = (group, permissive, atS) =>
+    Math.min(
+      cycleS,
+      ...starts.flatMap((start) =>
+        start.group === group || table.allows(group, permissive, start.group, start.permissive)
+          ? []
+          : [mod(start.atS - atS, cycleS)],
+      ),
+    );
+  return {
+    cycleS,
+    shown: whole.flatMap((green) => withoutLostProtection(green, cycleS, nextFoeS)),
+    gapS: ({ group, parts, isCut }) => {
+      const last = parts.at(-1) as Part;
+      return isCut ? 0 : nextFoeS(group, last.permissive, last.untilS);
+    },
+  };
+};
+
+/** The uninterrupted greens of a group, counted from the start of the program. */
+const shownBy = (
+  { id, signals: [first] }: SignalGroup,
+  phases: readonly JudgedPhase[],
+  cycleS: number,
+): Shown[] => {
+  if (!first || phases.length === 0) return [];
+  const { link } = first;
+  const at = (k: number) => phases[k % phases.length] as JudgedPhase;
+  const isYellowAt = (k: number) => isYellow(at(k).phase.state[link]);
+  const isGreenAt = (k: number) => !isYellowAt(k) && at(k).lit.has(link);
+  const numbers = phases.map((_, k) => k);
+  const starts = numbers.filter((k) => isGreenAt(k) && !isGreenAt(k + phases.length - 1));
+  const isEndless = starts.length === 0 && isGreenAt(0);
+  return (isEndless ? [0] : starts).map((start) => {
+    const parts: Part[] = [];
+    let atS = rounded(numbers.slice(0, start).reduce((sum, k) => sum + at(k).phase.durationS, 0));
+    let k = start;
+    for (; isGreenAt(k) && k < start + phases.length; k++) {
+      const permissive = at(k).lit.get(link) === true;
+      const fromS = atS;
+      atS = rounded(atS + at(k).phase.durationS);
+      const last = parts.at(-1);
+      if (last?.permissive === permissive) parts.splice(-1, 1, { ...last, untilS: atS });
+      else parts.push({ permissive, fromS, untilS: atS });
+    }
+    let yellowS = 0;
+    for (; !isEndless && isYellowAt(k); k++) yellowS += at(k).phase.durationS;
+    return { group: id, parts, yellowS: Math.min(yellowS, cycleS), isEndless };
+  });
+};
+
+type NextFoe = (group: string, permissive: boolean, atS: number) => number;
+
+/**
+ * A green, parted where its group loses its protection while others are let in to which it then has
+ * to yield.
+ */
+const withoutLostProtection = (green: Shown, cycleS: number, nextFoeS: NextFoe): Shown[] => {
+  const { group, isEndless } = green;
+  const parts = isEndless ? within(green.parts, [0, 2 * cycleS], cycleS) : green.parts;
+  const turn = parts.findIndex((part, k) => part.permissive && parts[k - 1]?.permissive === false);
+  const [turned, last] = [parts[turn], parts.at(-1)];
+  if (!turned || !last) return [green];
+  const foeS = rounded(turned.fromS + nextFoeS(group, false, turned.fromS));
+  if (foeS >= (isEndless ? turned.untilS : last.untilS)) return [green];
+  const after = isEndless
+    ? within(parts, [foeS, foeS + cycleS], cycleS)
+    : within(parts, [foeS, last.untilS]);
+  const rest: Shown = { ...green, parts: after, isEndless: false };
+  if (isEndless) return withoutLostProtection({ ...rest, isCut: true }, cycleS, nextFoeS);
+  const before = within(parts, [(parts[0] as Part).fromS, foeS]);
+  return [
+    { ...green, parts: before, yellowS: 0, isCut: true },
+    ...withoutLostProtection(rest, cycleS, nextFoeS),
+  ];
+};
+
+/** What is between two instants of these parts, which repeat with a cycle if there is one. */
+const within = (
+  parts: readonly Part[],
+  [fromS, untilS]: readonly [number, number],
+  cycleS?: number,
+): Part[] => {
+  const shifts = cycleS === undefined ? [0] : [0, cycleS, 2 * cycleS];
+  const found: Part[] = [];
+  for (const shiftS of shifts) {
+    for (const part of parts) {
+      const one = {
+        ...part,
+        fromS: Math.max(part.fromS + shiftS, fromS),
+        untilS: Math.min(part.untilS + shiftS, untilS),
+      };
+      const last = found.at(-1);
+      if (one.untilS <= Math.max(one.fromS, last?.untilS ?? 0)) continue;
+      if (last?.permissive === one.permissive)
+        found[found.length - 1] = { ...last, untilS: one.untilS };
+      else found.push(one);
+    }
+  }
+  return found;
+};
+
+/** The least that the file leaves a group for its change, if it has greens that end. */
+export const filedTimesOf = ({ shown, gapS }: Course, group: string): FiledTimes | undefined => {
+  const greens = shown.filter((one) => one.group === group && !one.isEndless && !one.isCut);
+  if (greens.length === 0) return undefined;
+  return {
+    yellowS: Math.min(...greens.map(({ yellowS }) => yellowS)),
+    gapS: Math.min(...greens.map(gapS)),
+  };
+};
+
+interface Described {
+  readonly light: string;
+  readonly course: Course;
+  readonly pairs: Pairs;
+  readonly programs: readonly SumoProgram[];
+}
+
+interface Run {
+  readonly groups: Group[];
+  readonly programs: readonly Program[];
+}
+
+/**
+ * Gives the program of a light its timetable, and its groups the minimum greens of that. A program
+ * whose greens leave no room for the times of the groups stays without.
+ */
+export const withTimetable = (
+  { light, course, pairs, programs }: Described,
+  { groups, programs: [first, ...others] }: Run,
+  wanted: TimesWanted,
+): Run & { readonly warnings: Warning[] } => {
+  if (!first) return { groups, programs: [], warnings: [] };
+  const leadS = first.offsetS - (programs[0]?.offsetS ?? 0);
+  const timetable = timetableOf(course, { groups, leadS, amberS: wanted.amberS });
+  const timed = groups.map((group) => {
+    // Where people need longer than the file leaves them, that must not cost them their minimum.
+    const greens = wanted.asFiled
+      ? runsOf(timetable, group)
+      : course.shown.filter((green) => green.group === group.id).map(spanOf);
+    const lengths = greens.map(({ fromS, untilS, isEndless }) =>
+      isEndless ? Number.POSITIVE_INFINITY : rounded(untilS - fromS),
+    );
+    return withShortGreens(group, { programs, shortestS: Math.min(...lengths) }, wanted);
+  });
+  const [problem] = timetableProblems({ groups: timed, ...pairs }, timetable);
+  // Only who runs the program as it stands wants to know where it does not.
+  const remarks = wanted.asFiled ? (problem ? [unfit(problem)] : exceptionsIn(course, groups)) : [];
+  const warnings = remarks.map((message) => ({ place: `${light} program ${first.id}`, message }));
+  if (problem) return { groups, programs: [first, ...others], warnings };
+  return { groups: timed, programs: [{ ...first, timetable }, ...others], warnings };
+};
+
+const spanOf = ({ parts, isEndless }: Shown) => ({
+  fromS: parts[0]?.fromS ?? 0,
+  untilS: parts.at(-1)?.untilS ?? 0,
+  isEndless,
+});
+
+const unfit = ({ message }: Problem): string =>
+  `cannot be run to the second, because ${message}; its stages are run instead`;
+
+/** Where lamps show amber and the file does not. */
+const exceptionsIn = ({ shown }: Course, groups: readonly Group[]): string[] => {
+  const named = (holds: (green: Shown) => boolean) =>
+    groups
+      .filter(
+        ({ id, kind }) => kind !== 'pedestrian' && shown.some((g) => g.group === id && holds(g)),
+      )
+      .map(({ id }) => id)
+      .join(', ');
+  const cut = named(({ isCut }) => isCut === true);
+  const bare = named(({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless);
+  return [
+    ...(cut ? [`lets ${cut} lose protection without yellow; the lamps show amber before`] : []),
+    ...(bare ? [`has no yellow after the green of ${bare}; the lamps show amber`] : []),
+  ];
+};
+
+interface Fit {
+  readonly groups: readonly Group[];
+  /** When the first stage begins, after the start of the program: greens are counted from there. */
+  readonly leadS: number;
+  /** The length of every amber, if the operator has set it. */
+  readonly amberS?: number | undefined;
+}
+
+/** No green gets shorter than this for what the file lacks. */
+const GREEN_S_MIN = 1;
+
+/** The timetable with the times of these groups. */
+const timetableOf = (
+  { cycleS, shown: filed, gapS }: Course,
+  { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: Fit,
+): Timetable => {
+  const shown = filed.map((green) => ({ ...green, yellowS: Math.min(green.yellowS, amberSMax) }));
+  const greens: Timetable['greens'] = {};
+  for (const group of groups) {
+    const own = shown.filter((green) => green.group === group.id);
+    const rows = fittedGreens({ cycleS, shown, gapS }, group, own, groups).flatMap(
+      ({ parts, amberS }) =>
+        parts.map(({ permissive, fromS, untilS }, k) => {
+          const startS = mod(fromS - leadS, cycleS);
+          return {
+            fromS: startS,
+            untilS: rounded(startS + untilS - fromS),
+            ...(permissive && { permissive }),
+            ...(k === parts.length - 1 && amberS > group.amberS && { amberS }),
+          };
+        }),
+    );
+    if (rows.length > 0) greens[group.id] = rows;
+  }
+  return { cycleS: rounded(cycleS), greens };
+};
+
+/** The greens of one group, which begin after a red and end early enough for its clearance. */
+const fittedGreens = (
+  { cycleS, gapS }: Course,
+  { amberS, redClearanceS }: Group,
+  own: readonly Shown[],
+  groups: readonly Group[],
+): { readonly parts: Part[]; readonly amberS: number }[] => {
+  const clearS = redClearanceS + Math.max(0, ...groups.map((group) => group.redAmberS ?? 0));
+  const ends = own.map((green) => {
+    const { untilS } = green.parts.at(-1) as Part;
+    if (green.isEndless) return { endS: untilS, amberS };
+    const gap = green.isCut ? 0 : gapS(green);
+    const endS = gap < cycleS ? Math.min(untilS, rounded(untilS + gap - clearS - amberS)) : untilS;
+    return { endS, amberS: endS < untilS ? amberS : Math.max(green.yellowS, amberS) };
+  });
+  return own.map((green, k) => {
+    const { endS, amberS: lastS } = ends[k] as (typeof ends)[number];
+    if (green.isEndless) return { parts: [...green.parts], amberS };
+    const before = ends.at(k - 1) as (typeof ends)[number];
+    const redS = before.endS + before.amberS + RED_S_MIN - (k === 0 ? cycleS : 0);
+    const startS = Math.max((green.parts[0] as Part).fromS, rounded(redS));
+    const untilS = Math.max(endS, startS + GREEN_S_MIN);
+    const parts = within(green.parts, [startS, untilS]);
+    // What would vanish stays, so that the check of the timetable finds it.
+    const last = { ...(green.parts.at(-1) as Part), fromS: startS, untilS };
+    return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
+  });
+};
+
+const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+const mod = (value: number, by: number): number => rounded(((rounded(value) % by) + by) % by) % by;

@@ -1,0 +1,196 @@
+/**
+ * Follows preemption calls from the command to the lamps: when each node knew of a call, which
+ * nodes gave way, whose right of way had to run out, and when the lamps were green.
+ */
+import Table from 'cli-table3';
+import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { blockingNodes } from '../../machines/shared-intersection/preemptions.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { callOf, type Leg } from '../../protocol/cluster/route.ts';
+import { duration } from '../durations.ts';
+import { onStopSignal } from '../io/process-io.ts';
+
+import { servingNodes } from './command-targets.ts';
+import type { Access } from './observer.ts';
+
+/** How long the lamps may take to show green. In milliseconds. */
+export const GREEN_MS_MAX = 120_000;
+/** When one lamp is green, the others of its stage follow within this time. In milliseconds. */
+const TOGETHER_MS = 500;
+
+/**
+ * How long after the command a node knew of the call, gave way for it, and lit its lamps for it.
+ */
+interface NodeTimes {
+  readonly node: string;
+  readonly takenMs: number | null;
+  readonly gaveMs: number | null;
+  readonly litMs: number | null;
+}
+
+/** The outcome of a call. */
+interface CallOutcome extends Leg {
+  readonly index: number;
+  /**
+   * From the command until it was agreed on, until the first node knew of it, and until the first
+   * lamp was green.
+   */
+  readonly commitMs: number;
+  readonly takenMs: number | null;
+  readonly greenMs: number | null;
+  /**
+   * The call was cleared before the lamps were green. The leader clears a call when no node that
+   * could light the group is present.
+   */
+  readonly isCleared: boolean;
+  /**
+   * Nodes that held a conflicting green and did not answer, so that their rights of way had to run
+   * out.
+   */
+  readonly waitedFor: readonly string[];
+  readonly nodes: readonly NodeTimes[];
+}
+
+/** What is known of one call, by node where it matters. Times are instants of `performance.now`. */
+class CallRecord {
+  sinceMs = Number.NaN;
+  isCleared = false;
+  waitedFor: readonly string[] = [];
+  readonly taken = new Map<string, number>();
+  readonly gave = new Map<string, number>();
+  readonly lit = new Map<string, number>();
+
+  get isOver(): boolean {
+    return this.lit.size > 0 || this.isCleared;
+  }
+
+  /** Records a committed command. */
+  record(leg: Leg, command: Command, before: State): void {
+    const { intersection, id, group } = leg;
+    const now = performance.now();
+    if (command.kind === 'preempt.clear' && command.id === id) this.isCleared ||= !this.isOver;
+    if (!('intersection' in command) || command.intersection !== intersection) return;
+    if (command.kind === 'right.release') note(this.gave, command.node, now);
+    if (command.kind !== 'right.grant' || command.last.call !== id || this.isOver) return;
+    const found = intersectionsOf(before).find((one) => one.id === intersection);
+    if (!found) return;
+    const waited = blockingNodes(before, found, { id, group, nowMs: command.nowMs });
+    if (this.waitedFor.length === 0) this.waitedFor = waited;
+  }
+}
+
+const note = (instants: Map<string, number>, node: string, now: number): void => {
+  if (!instants.has(node)) instants.set(node, now);
+};
+
+/** Commits every leg, and waits until the lamps have followed them all or `onStop` calls back. */
+export const followCalls = async (
+  observer: Access,
+  legs: readonly Leg[],
+  onStop: (stop: () => void) => void = onStopSignal,
+): Promise<CallOutcome[]> => {
+  const heard = legs.map(() => new CallRecord());
+  let look: () => void = () => {};
+  observer.onCommit((command, before) => {
+    for (const [k, leg] of legs.entries()) heard[k]?.record(leg, command, before);
+    look();
+  });
+  observer.onLampStatus(({ moment, call, from }) => {
+    const k = legs.findIndex(({ id }) => id === call);
+    const of = heard[k];
+    if (!of || moment === 'asked') return;
+    note(moment === 'taken' ? of.taken : of.lit, from, performance.now());
+    look();
+  });
+  const committed = await Promise.all(
+    legs.map((leg, k) => {
+      (heard[k] as CallRecord).sinceMs = performance.now();
+      return observer.commit(callOf(leg));
+    }),
+  );
+  const latestS = Math.max(...legs.map(({ afterS }) => afterS));
+  await new Promise<void>((resolve) => {
+    setTimeout(resolve, latestS * 1000 + GREEN_MS_MAX);
+    onStop(resolve);
+    look = () => {
+      if (heard.every(({ isOver }) => isOver)) setTimeout(resolve, TOGETHER_MS);
+    };
+    look();
+  });
+  const servers = servingNodes(observer.state());
+  return legs.map((leg, k) => {
+    const nodes = servers.filter(({ intersection }) => intersection === leg.intersection);
+    const { index, ms } = committed[k] as (typeof committed)[number];
+    return outcomeOf(
+      leg,
+      { index, commitMs: ms },
+      heard[k] as CallRecord,
+      nodes.map(({ node }) => node),
+    );
+  });
+};
+
+const outcomeOf = (
+  leg: Leg,
+  committed: Pick<CallOutcome, 'index' | 'commitMs'>,
+  heard: CallRecord,
+  nodes: readonly string[],
+): CallOutcome => {
+  const since = (at: number | undefined) => (at === undefined ? null : at - heard.sinceMs);
+  const first = (instants: Map<string, number>) =>
+    instants.size === 0 ? null : Math.min(...instants.values()) - heard.sinceMs;
+  return {
+    ...leg,
+    ...committed,
+    takenMs: first(heard.taken),
+    greenMs: first(heard.lit),
+    isCleared: heard.isCleared,
+    waitedFor: heard.waitedFor,
+    nodes: nodes.map((node) => ({
+      node,
+      takenMs: since(heard.taken.get(node)),
+      gaveMs: since(heard.gave.get(node)),
+      litMs: since(heard.lit.get(node)),
+    })),
+  };
+};
+
+/**
+ * The outcome of a call as text, with a table of the nodes where several serve the intersection.
+ */
+export const callText = (call: CallOutcome): string => {
+  const { intersection, group, index, commitMs, afterS, nodes } = call;
+  const when = afterS > 0 ? ` to begin after ${afterS} s,` : '';
+  const line = `${intersection} ${group}: agreed as entry ${index} after ${duration(commitMs)},${when} ${outcomeText(call)}`;
+  if (nodes.length < 2) return line;
+  const table = new Table({
+    head: ['node', 'known after', 'gave way after', 'green after'],
+    style: { head: [], border: [] },
+  });
+  const after = (ms: number | null) => (ms === null ? '–' : duration(ms));
+  for (const { node, takenMs, gaveMs, litMs } of nodes) {
+    table.push([node, after(takenMs), after(gaveMs), after(litMs)]);
+  }
+  return `${line}\n${conflictText(call)}\n${table}`;
+};
+
+const outcomeText = ({ greenMs, isCleared, group }: CallOutcome): string => {
+  if (isCleared)
+    return `and cleared: no node that can light ${group} is there, or somebody ended it`;
+  return greenText(greenMs);
+};
+
+/** Which nodes had to give way, and whether they answered. */
+const conflictText = ({ waitedFor: waited, nodes }: CallOutcome): string => {
+  if (waited.length > 0) {
+    const whose = waited.length === 1 ? 'its right' : 'their rights';
+    return `  ${waited.join(', ')} held green in the way and did not answer: ${whose} of way had to run out`;
+  }
+  const isWay = nodes.some(({ gaveMs }) => gaveMs !== null);
+  return isWay ? '  all who held green in the way answered' : '  nothing was in the way';
+};
+
+export const greenText = (greenMs: number | null): string =>
+  greenMs === null
+    ? `no green within ${GREEN_MS_MAX / 1000} s`
+    : `green after ${duration(greenMs)}`;

@@ -1,0 +1,375 @@
+/**
+ * Joins a running district as an observer, for the commands of operators. An observer follows the
+ * log like a node, proposes commands to the leader, and asks the nodes every two seconds what their
+ * lamps follow, because a question may be lost and a node may restart. It does not vote, is in
+ * no node's view, and leaves when the command ends.
+ *
+ * Rejected: a port for operators at each node, which every node would have to protect.
+ */
+import { realClock } from '../../actors/bus/clock.ts';
+import { createNode, type GreenwaveNode } from '../../actors/node.ts';
+import { volatileStore } from '../../actors/storage.ts';
+import { warnIfInsecure } from '../../cli/options/options.ts';
+import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
+import { stateAfter } from '../../machines/replicated-state/apply-command.ts';
+import { decode } from '../../protocol/cluster/codec.ts';
+import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
+import { type Command, isOperators, type State } from '../../protocol/cluster/log-commands.ts';
+import {
+  limitAgainst,
+  limitAgainstAcknowledging,
+  type OperatorLimits,
+} from '../../protocol/cluster/operator-limits.ts';
+import { canonicalJson } from '../../protocol/digest.ts';
+import type { Contract } from '../../protocol/district/timing.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { Keyring } from '../../transport/keyring.ts';
+import { udpTcp } from '../../transport/udp-tcp.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { complain } from '../io/live-output.ts';
+import { assertOperator, type KeyOptions, keyringOf } from '../keys/keyring.ts';
+import { chooseSteps } from '../machine-steps.ts';
+import { multicastAdvice } from '../multicast-advice.ts';
+import { newIncarnation, newStoreId } from '../store/level-store.ts';
+import { remedyFor } from './status-listener.ts';
+
+/** How long it may take to find a district and to learn its state. In milliseconds. */
+const JOIN_MS_MAX = 15_000;
+/** How long after a node has rejected us another may still admit us. In milliseconds. */
+const REFUSED_MS = 2_000;
+/** When an unanswered command is proposed again, and when it is given up. In milliseconds. */
+const AGAIN_MS = 1_000;
+const COMMIT_MS_MAX = 20_000;
+/**
+ * How long nodes report what their lamps show after each request, and how often the request is
+ * repeated. A request may be lost, and a node that has restarted has received none. In
+ * milliseconds.
+ */
+const FOLLOW_MS = 20_000;
+const ASK_MS = 2_000;
+
+export type LampStatus = HeardAs<'phases.tell'>;
+
+/** A command that was agreed on. */
+export interface Committed {
+  readonly index: number;
+  readonly term: number;
+  /** From the proposal until this observer knew of the commit. In milliseconds. */
+  readonly ms: number;
+}
+
+/** What the commands of operators need of a district, whichever way they reach it. */
+export interface Access {
+  /** The replicated state, as far as it is known here. */
+  state(): State;
+  /** The leader, if one is known. */
+  leader(): string | null;
+  /**
+   * Proposes a command until it is committed. Throws an `OperatorError` with every problem if the
+   * district rejects it.
+   */
+  commit(command: Command): Promise<Committed>;
+  /** Tells every node once that somebody sees to what is wrong there. */
+  acknowledge(about: string, by: string): void;
+  /** Calls `listener` for each command that is committed from now on, with the state before it. */
+  onCommit(listener: (command: Command, before: State) => void): void;
+  /** Asks the nodes to report their lamps from now on, and calls `listener` for each report. */
+  onLampStatus(listener: (tell: LampStatus) => void): void;
+  /** Asks the nodes once for their orders and lamps, and to report changes for a while. */
+  survey(forMs: number): void;
+  close(): void;
+}
+
+export interface Observer extends Access {
+  readonly node: GreenwaveNode;
+  /** The cluster's time, once it is known. */
+  commonMs(): number | undefined;
+}
+
+export interface Joining extends KeyOptions {
+  /** The address of this host to use. */
+  readonly interface: string;
+  /** The keys, if the caller has read them already. */
+  readonly keyring?: Keyring | undefined;
+  /** The caller proposes nothing, so no operator's key is needed. */
+  readonly onlyWatches?: boolean;
+  /** Receives every event of the observer's bus, from the start. */
+  readonly onEvent?: (event: Emitted & { at: number }) => void;
+}
+
+/** Joins a district, runs `act`, and leaves, even after an error. */
+export const withObserver = async <T>(
+  district: District,
+  joining: Joining,
+  act: (observer: Observer) => Promise<T>,
+): Promise<T> => {
+  const observer = await observe(district, joining);
+  try {
+    return await act(observer);
+  } finally {
+    observer.close();
+  }
+};
+
+/** Resolves when the district is found and its state is known. */
+const observe = async (
+  district: District,
+  { interface: address, onEvent, onlyWatches, keyring: known, ...keys }: Joining,
+): Promise<Observer> => {
+  const keyring = known ?? keyringOf(district.name, address, keys);
+  if (!onlyWatches) assertOperator(keyring, keys);
+  warnIfInsecure(address, keys);
+  const watchers: ((event: Emitted & { at: number }) => void)[] = onEvent ? [onEvent] : [];
+  let fail: (error: Error) => void = () => {};
+  const failed = new Promise<never>((_, reject) => {
+    fail = reject;
+  });
+  failed.catch(() => {});
+  chooseSteps({ report: complain });
+  const node = createNode({
+    decode,
+    id: `operator-${newStoreId()}`,
+    // An observer serves no intersection, and it takes the description of the district from the
+    // log.
+    district: { ...district, intersections: [], links: [], plans: [] },
+    store: volatileStore({ id: newStoreId(), incarnation: newIncarnation() }),
+    transport: udpTcp({ discovery: district.discovery, interface: address, keys: keyring }),
+    seal: keyring,
+    lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
+    isObserver: true,
+    failed: (reason) => fail(new OperatorError(reason)),
+  });
+  let isIn = false;
+  let other: Contract | undefined;
+  node.watch((event) => {
+    other ??= contractIn(event);
+    if (event.type === 'membership.refused') {
+      const text = mismatchText(district, event);
+      const error = other ? new OtherContractError(text, other) : new OperatorError(text);
+      // One rejection may come from a stranger on the network. It is the reason of a failure only
+      // if nobody else admits us.
+      setTimeout(() => isIn || fail(error), REFUSED_MS).unref();
+    }
+    for (const watch of watchers) watch(event);
+  });
+  const observer = new JoinedObserver(node, { watchers, failed, limits: keyring?.limits });
+  node.start();
+  try {
+    await observer.joined(district, address);
+    isIn = true;
+  } catch (error) {
+    observer.close();
+    throw error;
+  }
+  return observer;
+};
+
+interface Surroundings {
+  readonly watchers: ((event: Emitted & { at: number }) => void)[];
+  /** Rejects when the node fails. */
+  readonly failed: Promise<never>;
+  /** What the key of this observer may order, if not everything. */
+  readonly limits: OperatorLimits | undefined;
+}
+
+class JoinedObserver implements Observer {
+  readonly node: GreenwaveNode;
+  readonly #watchers: ((event: Emitted & { at: number }) => void)[];
+  readonly #failed: Promise<never>;
+  readonly #limits: OperatorLimits | undefined;
+  #asking: NodeJS.Timeout | undefined;
+
+  constructor(node: GreenwaveNode, { watchers, failed, limits }: Surroundings) {
+    this.node = node;
+    this.#watchers = watchers;
+    this.#failed = failed;
+    this.#limits = limits;
+  }
+
+  async joined({ name, discovery }: District, address: string): Promise<void> {
+    const isIn = () => (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
+    const refusals = new RejectionReasons();
+    const heard = new Set<string>();
+    this.#watchers.push(refusals.record, (event) => {
+      if (event.type === 'membership.sighted') heard.add(event.peer);
+    });
+    const nobody = `no district ${name} with a leader was found here within ${JOIN_MS_MAX / 1000} s`;
+    await this.#until(isIn, {
+      limitMs: JOIN_MS_MAX,
+      otherwise: () => {
+        const { text } = refusals;
+        if (text !== '') return `${nobody}${text.startsWith('\n') ? '.' : ''}${text}`;
+        if (heard.size === 0) return `${nobody}. ${multicastAdvice(address, discovery)}`;
+        return `${nobody}, but ${[...heard].sort().join(', ')}: does a majority of the voters run?`;
+      },
+    });
+  }
+
+  state(): State {
+    return this.#replica()?.state ?? { voters: [], members: [] };
+  }
+
+  leader(): string | null {
+    return this.#replica()?.leader ?? null;
+  }
+
+  commonMs(): number | undefined {
+    const context = this.node.stateOf('timekeeper')?.context as Timekeeper | undefined;
+    const offsetMs = context?.estimates.at(-1)?.offsetMs;
+    return offsetMs === undefined ? undefined : realClock.now() + offsetMs;
+  }
+
+  async commit(command: Command): Promise<Committed> {
+    // Nodes would not answer.
+    const objection =
+      this.#limits && isOperators(command) ? limitAgainst(this.#limits, command) : undefined;
+    if (objection !== undefined) throw new OperatorError(objection);
+    const sinceMs = performance.now();
+    const text = canonicalJson(command);
+    let committed: Committed | undefined;
+    let problems: readonly string[] = [];
+    const watch = (event: Emitted) => {
+      if (event.type !== 'replica.committed' || canonicalJson(event.command) !== text) return;
+      const { index, term } = event;
+      committed ??= { index, term, ms: performance.now() - sinceMs };
+    };
+    this.#watchers.push(watch);
+    const propose = async () => {
+      const answer = await this.node.propose(command);
+      if (!answer.transient && committed === undefined) problems = answer.problems;
+    };
+    void propose();
+    // The answer may be lost when the leader fails. Every operator's command can be proposed twice
+    // without harm.
+    const again = setInterval(() => void propose(), AGAIN_MS);
+    try {
+      const otherwise = `it was not agreed on within ${COMMIT_MS_MAX / 1000} s: is a majority of the voters here?`;
+      const isDone = () => committed !== undefined || problems.length > 0;
+      await this.#until(isDone, { limitMs: COMMIT_MS_MAX, otherwise: () => otherwise });
+    } finally {
+      clearInterval(again);
+      this.#watchers.splice(this.#watchers.indexOf(watch), 1);
+    }
+    if (!committed) throw rejectionError(problems);
+    return committed;
+  }
+
+  acknowledge(about: string, by: string): void {
+    const objection = this.#limits && limitAgainstAcknowledging(this.#limits);
+    if (objection !== undefined) throw new OperatorError(objection);
+    this.node.acknowledge(about, by);
+  }
+
+  onCommit(listener: (command: Command, before: State) => void): void {
+    let state = this.state();
+    this.#watchers.push((event) => {
+      const before = state;
+      state = stateAfter(before, event);
+      if (event.type === 'replica.committed') listener(event.command, before);
+    });
+  }
+
+  onLampStatus(listener: (tell: LampStatus) => void): void {
+    this.#watchers.push((event) => {
+      const told = event as { type: string };
+      if (told.type === 'phases.tell') listener(told as LampStatus);
+    });
+    const ask = () => this.node.survey(FOLLOW_MS);
+    ask();
+    this.#asking = setInterval(ask, ASK_MS);
+  }
+
+  survey(forMs: number): void {
+    this.node.survey(forMs, true);
+  }
+
+  close(): void {
+    clearInterval(this.#asking);
+    this.node.kill();
+  }
+
+  #replica(): Replica | undefined {
+    return this.node.stateOf('replica')?.context as Replica | undefined;
+  }
+
+  /** Checks a condition after every event of the node. */
+  async #until(
+    is: () => boolean,
+    { limitMs, otherwise }: { limitMs: number; otherwise: () => string },
+  ): Promise<void> {
+    let look: () => void = () => {};
+    let limit: NodeJS.Timeout | undefined;
+    const found = new Promise<void>((resolve, reject) => {
+      // The effects of an event are known when the bus has handled it.
+      look = () => queueMicrotask(() => is() && resolve());
+      limit = setTimeout(() => reject(new OperatorError(otherwise())), limitMs);
+    });
+    this.#watchers.push(look);
+    look();
+    try {
+      await Promise.race([found, this.#failed]);
+    } finally {
+      clearTimeout(limit);
+      this.#watchers.splice(this.#watchers.indexOf(look), 1);
+    }
+  }
+}
+
+/** Reasons that are listed. */
+const REASONS_MAX = 5;
+
+export class RejectionReasons {
+  readonly #reasons = new Set<string>();
+  readonly #remedies = new Set<string>();
+
+  record = (event: Emitted): void => {
+    if (event.type !== 'wire.refused' || this.#reasons.size >= REASONS_MAX) return;
+    // Repetitions differ only in their count.
+    const reason = event.reason.replace(/ \(and \d+ more.*$/, '');
+    const remedy = remedyFor(reason);
+    if (remedy === undefined) this.#reasons.add(`; of ${event.peer}: ${reason}`);
+    else this.#remedies.add(`\n${remedy}`);
+  };
+
+  /**
+   * Text to append to an error message; empty if nothing was rejected. Where a remedy is known, other
+   * reasons are its consequences: without a key, sealed connections are “not JSON”.
+   */
+  get text(): string {
+    return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons)].join('');
+  }
+}
+
+const mismatchText = ({ name }: District, { peer, reason }: { peer: string; reason: string }) =>
+  `${peer} of ${name} has ${reason}; use the district file that the district runs by`;
+
+/** One error that lists every problem. */
+export const rejectionError = (problems: readonly string[]): OperatorError => {
+  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
+  return new OperatorError(
+    `the district refuses it, ${count}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
+  );
+};
+
+/**
+ * The district runs by another contract than the operator's file; the error contains the one in
+ * force.
+ */
+export class OtherContractError extends OperatorError {
+  readonly contract: Contract;
+
+  constructor(message: string, contract: Contract) {
+    super(message);
+    this.contract = contract;
+  }
+}
+
+/**
+ * The contract in this event, if it is a message that contains one. Watchers of a node receive
+ * messages too.
+ */
+const contractIn = (event: { type: string }): Contract | undefined =>
+  event.type === 'membership.contract'
+    ? (event as HeardAs<'membership.contract'>).contract
+    : undefined;

@@ -1,0 +1,103 @@
+/**
+ * Listens on the network for `greenwave status`. With
+ * keys it accepts only authenticated and fresh messages, as nodes do, and counts the others.
+ */
+import { realClock } from '../../actors/bus/clock.ts';
+import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
+import { ReplayCheck } from '../../actors/wire/replay-check.ts';
+import { decode, encode } from '../../protocol/cluster/codec.ts';
+import type { Heard, Message } from '../../protocol/cluster/event.ts';
+import {
+  isSealed,
+  SEALED_TEXT,
+  sealFaultText,
+} from '../../protocol/cluster/message-authentication.ts';
+import type { Keyring } from '../../transport/keyring.ts';
+import type { Handlers, Origin, Port } from '../../transport/transport.ts';
+import { newIncarnation } from '../store/level-store.ts';
+import { HeardNodes } from './heard-nodes.ts';
+
+const OTHER_KEYS =
+  'A district is here, but with other keys: name its own file with --key-file. If that file missed a step of a rotation: greenwave key repair.';
+
+/** What to do about messages of a district whose keys this command does not have. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  [SEALED_TEXT]: 'A district is here, but it uses keys: add --key-file FILE.',
+  [sealFaultText['unknown key']]: OTHER_KEYS,
+};
+
+/** The same for one reason of a rejection, if there is something to do. */
+export const remedyFor = (reason: string): string | undefined => REMEDIES[reason];
+
+export class StatusListener implements Handlers {
+  readonly known = new HeardNodes();
+  readonly #keyring: Keyring | undefined;
+  readonly #challenge: FreshnessChallenge | undefined;
+  readonly #replayCheck: ReplayCheck;
+  readonly #faults = new Map<string, number>();
+  readonly #id = `status-${process.pid}`;
+  readonly #incarnation = newIncarnation();
+  #counter = 0;
+  #port: Port | undefined;
+  #request: Message | undefined;
+
+  constructor(district: string, keyring: Keyring | undefined) {
+    this.#keyring = keyring;
+    this.#challenge =
+      keyring &&
+      new FreshnessChallenge({
+        district,
+        clock: realClock,
+        nonce: () => keyring.nonce(),
+        send: (message) => this.#send(message),
+        announcement: () => this.#request,
+      });
+    this.#replayCheck = new ReplayCheck(realClock.now, this.#challenge);
+  }
+
+  ask(port: Port, question: Message): void {
+    this.#port = port;
+    this.#request = question;
+    this.#send(question);
+  }
+
+  heard(bytes: Uint8Array, origin: Origin): void {
+    const fault = this.#faultOf(bytes);
+    if (fault !== undefined) {
+      this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
+      return;
+    }
+    const decoded = decode(bytes);
+    if ('refused' in decoded || decoded.message.from === this.#id) return;
+    if (this.#replayCheck.check(decoded, origin) !== 'new') return;
+    this.known.record({ ...decoded.message, at: realClock.now() } as Heard);
+  }
+
+  lost(): void {}
+
+  troubled(): void {}
+
+  /** What was rejected, as text for operators. */
+  rejections(): string[] {
+    return [...this.#faults].map(
+      ([fault, count]) => REMEDIES[fault] ?? `${count} messages were not taken: ${fault}`,
+    );
+  }
+
+  #faultOf(bytes: Uint8Array): string | undefined {
+    if (!this.#keyring) return isSealed(bytes) ? SEALED_TEXT : undefined;
+    const opened = this.#keyring.open(bytes);
+    return 'fault' in opened ? sealFaultText[opened.fault] : undefined;
+  }
+
+  #send(message: Message): void {
+    const bytes = encode(message, {
+      id: this.#id,
+      group: '',
+      incarnation: this.#incarnation,
+      counter: ++this.#counter,
+      timestamp: Date.now() / 1000,
+    });
+    this.#port?.sendAll(this.#keyring ? this.#keyring.seal(bytes, 'node') : bytes);
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * The cluster that the node under test joins: two fake peers that announce themselves and send
+ * heartbeats as members do, the log of the one that leads, and its term. It keeps running while
+ * scripts wait.
+ */
+import type { Clock } from '../../actors/bus/clock.ts';
+import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import { type Contract, contractDigest } from '../../protocol/district/timing.ts';
+import { FakePeer } from './fake-peer.ts';
+import { LeaderLog } from './leader-log.ts';
+
+export interface FakeClusterOptions {
+  readonly clock: Clock;
+  /** Milliseconds since 1970. */
+  readonly wall: () => number;
+  readonly district: { readonly name: string; readonly contract: Contract };
+  readonly seal?: Seal | undefined;
+}
+
+/** The interval at which due announcements and heartbeats are sent. */
+const TICK_MS = 40;
+/** The interval between two announcements of a peer. */
+const ANNOUNCE_MS = 500;
+/** Heartbeats wait until an exchange ends, but no longer than this. */
+const HOLD_MS = 150;
+
+export class FakeCluster {
+  readonly name: string;
+  readonly peers: readonly [FakePeer, FakePeer];
+  readonly log: LeaderLog;
+  /** The leader and the term, as the peers announce them. */
+  leader: FakePeer | null;
+  term = 1;
+  /** The last index that the leader announces. It is never beyond what the leader has sent. */
+  sent = 0;
+  /** The longest time between two heartbeats of a peer. In milliseconds. */
+  pauseMs = 0;
+  #isLeaderSilent = false;
+  #heldMs: number | undefined;
+  #lastBeatMs: number | undefined;
+  #announcedMs = Number.NEGATIVE_INFINITY;
+  #timer: unknown;
+  #send: (peer: FakePeer, message: Message) => void = () => {};
+  readonly #options: FakeClusterOptions;
+
+  constructor(options: FakeClusterOptions) {
+    this.#options = options;
+    const { clock, wall, district, seal } = options;
+    const incarnation = Math.floor(wall());
+    const tail = incarnation.toString(36);
+    this.name = `1.3.conform.${tail}`;
+    const common = { incarnation, group: this.name, district: district.name, clock, wall, seal };
+    const peer = (letter: string) =>
+      new FakePeer({ id: `conform-${letter}-${tail}`, store: `${letter}-${tail}`, ...common });
+    this.peers = [peer('a'), peer('b')];
+    this.leader = this.peers[0];
+    const voters = this.peers.map(({ id: node, store }) => ({ node, store }));
+    const members = voters.map((voter) => ({ ...voter, links: [] }));
+    this.log = new LeaderLog({ index: 3, term: 1, state: { voters, members } });
+  }
+
+  get timing() {
+    return this.#options.district.contract.timing;
+  }
+
+  /** Runs until `end`. `send` sends a message to all; `ticked` is called after each tick. */
+  start(send: (peer: FakePeer, message: Message) => void, ticked: () => void): void {
+    this.#send = send;
+    const tick = () => {
+      this.#tick();
+      this.#timer = this.#options.clock.setTimeout(tick, TICK_MS);
+      ticked();
+    };
+    tick();
+  }
+
+  async end(): Promise<void> {
+    this.#options.clock.clearTimeout(this.#timer);
+    for (const peer of this.peers) await peer.close();
+  }
+
+  /**
+   * Holds heartbeats back during an exchange. Afterwards those that are due are sent at once,
+   * because the next exchange may follow immediately.
+   */
+  hold(isHeld: boolean): void {
+    this.#heldMs = isHeld ? this.#options.clock.now() : undefined;
+    if (!isHeld) this.#tick();
+  }
+
+  get isHeld(): boolean {
+    return this.#heldMs !== undefined;
+  }
+
+  /** While it is set, the leader sends no heartbeats, as if it had failed. */
+  set isLeaderSilent(isSilent: boolean) {
+    this.#isLeaderSilent = isSilent;
+    this.#lastBeatMs = undefined;
+  }
+
+  get isLeaderSilent(): boolean {
+    return this.#isLeaderSilent;
+  }
+
+  beatOf({ store }: FakePeer): Message {
+    const isLed = this.leader !== null && !this.#isLeaderSilent;
+    return {
+      type: 'detector.beat',
+      term: this.term,
+      ...(isLed && { leader: this.leader?.id ?? '' }),
+      store,
+      index: this.sent,
+      commit: Math.min(this.sent, this.log.commit),
+    };
+  }
+
+  announcementOf({ store, address }: FakePeer, asks: boolean): Message {
+    const { name: district, contract } = this.#options.district;
+    return {
+      type: 'membership.announce',
+      district,
+      ...address,
+      store,
+      phase: 'member',
+      asks,
+      versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+      contract: contractDigest(contract),
+      ...(this.leader && { leader: this.leader.id }),
+      term: this.term,
+    };
+  }
+
+  #tick(): void {
+    const now = this.#options.clock.now();
+    if (now - this.#announcedMs >= ANNOUNCE_MS) {
+      this.#announcedMs = now;
+      for (const peer of this.peers) this.#send(peer, this.announcementOf(peer, false));
+    }
+    const isHeld = this.#heldMs !== undefined && now - this.#heldMs < HOLD_MS;
+    const sinceMs = now - (this.#lastBeatMs ?? Number.NEGATIVE_INFINITY);
+    if (isHeld || sinceMs < this.timing.beatMs) return;
+    if (this.#lastBeatMs !== undefined) this.pauseMs = Math.max(this.pauseMs, sinceMs);
+    this.#lastBeatMs = now;
+    for (const peer of this.peers) {
+      if (peer !== this.leader || !this.#isLeaderSilent) this.#send(peer, this.beatOf(peer));
+    }
+  }
+}

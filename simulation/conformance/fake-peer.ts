@@ -1,0 +1,115 @@
+/** One member of the fake cluster, with its id, incarnation, message counter and address. */
+import type { Clock } from '../../actors/bus/clock.ts';
+import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
+import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import type { Address, Origin, Port, Transport } from '../../transport/transport.ts';
+
+export interface FakePeerOptions {
+  readonly id: string;
+  readonly incarnation: number;
+  readonly store: string;
+  readonly group: string;
+  readonly district: string;
+  readonly clock: Clock;
+  /** Milliseconds since 1970. */
+  readonly wall: () => number;
+  readonly seal: Seal | undefined;
+}
+
+/** Fields in which a message differs from a regular one of this peer. */
+export interface Override extends Partial<Sender> {
+  /** Replaces the JSON object that is sent. */
+  readonly alter?: (message: Record<string, unknown>) => object;
+}
+
+const text = new TextDecoder();
+const encoder = new TextEncoder();
+
+export class FakePeer {
+  readonly id: string;
+  readonly store: string;
+  readonly incarnation: number;
+  /** The counter of the last message. */
+  counter = 0;
+  readonly #options: FakePeerOptions;
+  readonly #freshness: FreshnessChallenge | undefined;
+  #announcement: Message | undefined;
+  #port: Port | undefined;
+
+  constructor(options: FakePeerOptions) {
+    const { id, store, incarnation, clock, district, seal } = options;
+    this.#options = options;
+    this.id = id;
+    this.store = store;
+    this.incarnation = incarnation;
+    this.#freshness =
+      seal &&
+      new FreshnessChallenge({
+        district,
+        clock,
+        nonce: () => seal.nonce(),
+        send: (message) => this.sendAll(this.bytesOf(message)),
+        announcement: () => this.#announcement,
+      });
+  }
+
+  async open(
+    transport: Transport,
+    heard: (bytes: Uint8Array, origin: Origin) => void,
+    lost: (to: Address, why: string) => void,
+  ): Promise<void> {
+    this.#port = await transport.open({
+      heard: (bytes, origin) => {
+        this.#answerChallenge(bytes);
+        heard(bytes, origin);
+      },
+      lost,
+      troubled: () => {},
+    });
+  }
+
+  get address(): Address {
+    if (!this.#port) throw new Error(`${this.id} is not open`);
+    return this.#port.address;
+  }
+
+  /** Encodes a message of this peer, with its next counter. */
+  bytesOf(message: Message, { alter, ...override }: Override = {}): Uint8Array {
+    const { id, group, incarnation, wall, seal } = this.#options;
+    if (override.counter === undefined) this.counter += 1;
+    if (message.type === 'membership.announce') this.#announcement = message;
+    const timestamp = Math.floor(wall() / 1000);
+    const sender = { id, group, incarnation, counter: this.counter, timestamp, ...override };
+    const plain = encode(message, sender);
+    const bytes = alter
+      ? encoder.encode(JSON.stringify(alter(JSON.parse(text.decode(plain)))))
+      : plain;
+    return seal ? seal.seal(bytes, 'node') : bytes;
+  }
+
+  sendAll(bytes: Uint8Array): void {
+    this.#port?.sendAll(bytes);
+  }
+
+  sendOne(to: Address, bytes: Uint8Array): void {
+    this.#port?.sendOne(to, bytes);
+  }
+
+  async close(): Promise<void> {
+    this.#freshness?.close();
+    await this.#port?.close();
+  }
+
+  /**
+   * In a cluster with keys, a new sender is challenged to prove that its messages are not replayed.
+   */
+  #answerChallenge(bytes: Uint8Array): void {
+    if (!this.#freshness) return;
+    const decoded = decode(bytes);
+    if ('refused' in decoded || decoded.message.type !== 'wire.challenge') return;
+    const { from, nonce } = decoded.message as unknown as { from: string; nonce: string };
+    if (from !== this.id) this.#freshness.answer(nonce);
+  }
+}

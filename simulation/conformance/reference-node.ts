@@ -1,0 +1,130 @@
+/**
+ * A node of ours in the place of the node under test. The same machines run with that node's id and
+ * store, and receive every message that it receives; what they send is the expected answer. Their
+ * clock stands still and their disk writes at once, because only answers to messages are compared.
+ * What time alone brings about is passed in as facts.
+ */
+import { type AnyActorRef, createActor } from 'xstate';
+import { createBusQueue, type OnBus, routingTableOf } from '../../actors/bus/bus.ts';
+import { nothingStored } from '../../actors/storage.ts';
+import type { LogEnd } from '../../machines/consensus/quorum.ts';
+import { concerns } from '../../machines/node.ts';
+import type { BusEvent, Emitted, Message, Send } from '../../protocol/cluster/event.ts';
+import type { Timing } from '../../protocol/district/timing.ts';
+
+export interface ReferenceNodeOptions {
+  readonly id: string;
+  readonly store: string;
+  readonly timing: Timing;
+  readonly group: string;
+}
+
+/** The sender of a message. */
+export interface Sender {
+  readonly id: string;
+  readonly incarnation: number;
+}
+
+/** What the next heartbeat of the reference node would contain. */
+export interface NodeStatus {
+  readonly term: number;
+  readonly leader: string | null;
+  readonly index: number;
+  readonly commit: number;
+}
+
+const { detector, election, replica, lease } = concerns;
+const machines = { detector, election, replica, lease };
+/**
+ * The time between two messages. It is so long that no request is held back because a similar one
+ * was just sent.
+ */
+const APART_MS = 3_600_000;
+const stillClock = { setTimeout: () => 0, clearTimeout: () => {} };
+
+export class ReferenceNode {
+  readonly #actors: Readonly<Record<string, AnyActorRef>>;
+  readonly #publish: (event: { readonly type: string }, by?: string) => void;
+  readonly #group: string;
+  #nowMs = 0;
+  #sent: Send[] = [];
+
+  constructor({ id, store, timing, group }: ReferenceNodeOptions) {
+    this.#group = group;
+    const { vote, log } = nothingStored;
+    const own = { id, store, timing };
+    const clock = stillClock;
+    this.#actors = {
+      detector: createActor(detector, { clock, input: own }),
+      election: createActor(election, { clock, input: { ...own, stored: vote } }),
+      replica: createActor(replica, { clock, input: { ...own, stored: log } }),
+      lease: createActor(lease, { clock, input: own }),
+    };
+    const effects: Readonly<Record<string, (event: BusEvent) => void>> = {
+      storage: (event) => this.#write(event),
+      wire: (event) => this.#send(event),
+    };
+    this.#publish = createBusQueue({
+      audience: routingTableOf(machines, { storage: ['storage.write'], wire: ['wire.send'] }),
+      receiver: (name) =>
+        this.#actors[name] ?? { send: (event: OnBus) => effects[name]?.(event as BusEvent) },
+      now: () => this.#nowMs,
+      observe: () => {},
+    });
+    for (const [name, actor] of Object.entries(this.#actors)) {
+      actor.on('*', (event) => this.#publish(event, name));
+      // An error of a machine must not be taken for silence.
+      actor.subscribe({ error: (error) => this.#fail(error) });
+      actor.start();
+    }
+    this.applyFact({ type: 'genesis.formed', group });
+  }
+
+  /** Delivers a message, and returns what the machines send in answer. */
+  receive(message: Message, { id: from, incarnation }: Sender): Send[] {
+    const header = { from, incarnation, group: this.#group, bytes: 0 };
+    return this.#deliver(Object.assign({}, message, header));
+  }
+
+  /** Delivers a fact that no message brings about, and returns what the machines send. */
+  applyFact(fact: Emitted): Send[] {
+    return this.#deliver(fact);
+  }
+
+  get status(): NodeStatus {
+    const { term, leader, index, commit } = this.#contextOf('detector') as NodeStatus;
+    return { term, leader, index, commit };
+  }
+
+  get logEnd(): LogEnd {
+    const { lastTerm, lastIndex } = this.#contextOf('election') as LogEnd;
+    return { lastTerm, lastIndex };
+  }
+
+  #deliver(event: { readonly type: string }): Send[] {
+    this.#nowMs += APART_MS;
+    this.#sent = [];
+    this.#publish(event);
+    if (this.#failure) throw this.#failure;
+    return this.#sent;
+  }
+
+  #write(event: BusEvent): void {
+    if (event.type !== 'storage.write') return;
+    this.#publish({ type: 'storage.written', owner: event.owner, ticket: event.ticket } as Emitted);
+  }
+
+  #send(event: BusEvent): void {
+    if (event.type === 'wire.send') this.#sent.push(event);
+  }
+
+  #failure: Error | undefined;
+
+  #fail(error: unknown): void {
+    this.#failure ??= new Error('a machine failed', { cause: error });
+  }
+
+  #contextOf(name: string): unknown {
+    return this.#actors[name]?.getSnapshot().context;
+  }
+}

@@ -1,5 +1,0 @@
-/** All commands with their options, which the program loads one by one. */
-import { loadCommands } from '../../bin/commands.ts';
-
-export const commandGroups = await loadCommands();
-export const commands = Object.values(commandGroups).flat();

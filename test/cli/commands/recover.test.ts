@@ -1,0 +1,138 @@
+/** `greenwave recover` on a real store: what it prints, changes and rejects. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { nothingStored, type Store } from '../../../actors/storage.ts';
+import { recover } from '../../../cli/commands/recover.ts';
+import { logKey } from '../../../machines/consensus/log.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { openLevelStore } from '../../../runtime/store/level-store.ts';
+import { recovered } from '../../../runtime/store/new-group.ts';
+import { voter } from '../../machines/consensus/log-words.ts';
+
+let folder: string;
+const data = () => join(folder, 'store');
+const open = () => openLevelStore(data(), (message) => expect.fail(message));
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'greenwave-recover-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const voters = ['a', 'b', 'c'].map((node) => voter(node));
+const member = (node: string) => ({ node, store: `s${node}`, links: [] });
+const put = (store: Store, records: Record<string, unknown>) =>
+  new Promise<void>((resolve) => {
+    const puts = Object.entries(records).map(([key, value]) => ({ key, value }));
+    store.write({ puts, removes: [] }, resolve);
+  });
+
+/** A store of node b that ends at entry 12 of term 4. */
+const fill = async () => {
+  const store = await open();
+  await put(store, {
+    group: { group: '1.3.a.0a1b2c3d', voters },
+    vote: { term: 5, votedFor: 'a' },
+    base: { index: 10, term: 3, state: { voters, members: [member('a')] } },
+    [logKey(11)]: { term: 4, command: { kind: 'term.open', leader: 'a' } },
+    [logKey(12)]: { term: 4, command: { kind: 'district.admit', ...member('b') } },
+  });
+  await store.close();
+  return store.id;
+};
+
+const held = {
+  group: '1.3.a.0a1b2c3d',
+  generation: 1,
+  lastTerm: 4,
+  lastIndex: 12,
+  snapshotIndex: 10,
+  voters,
+  members: ['a', 'b'],
+  plan: null,
+};
+
+test('without --yes it shows what the store holds, and changes nothing', async () => {
+  const id = await fill();
+  expect(await recover('b', { data: data() })).toEqual({ ...held, store: id });
+  const after = await open();
+  expect(after.id).toBe(id);
+  expect(after.recovered.group).toEqual({ group: held.group, voters });
+  expect(after.recovered.log.entries).toHaveLength(2);
+  await after.close();
+});
+
+test('with --yes the node is the only voter of a cluster of the next generation, and keeps its state', async () => {
+  const id = await fill();
+  const { recovered } = await recover('b', { data: data(), yes: true });
+  expect(recovered?.group).toMatch(/^2\.1\.b\.[0-9a-f]{8}$/);
+  expect(recovered?.store).not.toBe(id);
+  const after = await open();
+  const self = { node: 'b', store: after.id };
+  expect(after.id).toBe(recovered?.store);
+  expect(after.recovered).toEqual({
+    group: { group: recovered?.group, voters: [self] },
+    ballot: null,
+    settled: null,
+    contract: null,
+    vote: { term: 5, votedFor: null },
+    log: {
+      base: { index: 12, term: 4, state: { voters: [self], members: [member('a'), member('b')] } },
+      first: 1,
+      entries: [],
+    },
+  });
+  await after.close();
+});
+
+test('a second recovery creates another generation', async () => {
+  await fill();
+  await recover('b', { data: data(), yes: true });
+  const { generation, recovered } = await recover('b', { data: data(), yes: true });
+  expect(generation).toBe(2);
+  expect(recovered?.group).toMatch(/^3\.1\.b\./);
+});
+
+test('an unfinished ballot can be recovered, an empty store cannot', async () => {
+  const store = await open();
+  await store.close();
+  await expect(recover('b', { data: data() })).rejects.toThrow(/holds no group.*start b/);
+  const again = await open();
+  const ballot = { round: 1, node: 'a', store: 'sa' };
+  const accepted = { ballot, genesis: '1.3.a.0a1b2c3d', voters, quorum: 2 };
+  await put(again, { genesis: { promised: ballot, accepted } });
+  await again.close();
+  const { recovered } = await recover('b', { data: data(), yes: true });
+  expect(recovered?.group).toMatch(/^2\.1\.b\./);
+});
+
+test('a store in use and a folder that is no store are rejected with the reason', async () => {
+  const store = await open();
+  const refused = recover('b', { data: data() });
+  await expect(refused).rejects.toThrow(OperatorError);
+  await expect(refused).rejects.toThrow(/another process is using it/);
+  await store.close();
+  await expect(recover('b', { data: join(folder, 'none') })).rejects.toThrow(/is no store/);
+});
+
+test('the new cluster keeps the contract in force, unless it is to start with that of the file', () => {
+  const timing = lan();
+  const contract = { version: 2, timing, former: [], longest: timing };
+  const state = { voters: [...voters], members: [], contract };
+  const log = { base: { index: 3, term: 1, state }, first: 4, entries: [] };
+  const stored = { ...nothingStored, group: { group: held.group, voters }, log };
+  const self = { node: 'b', store: 'anew' };
+  const under = (key: string, isByFile?: boolean) =>
+    recovered(stored, self, isByFile).puts.find((put) => put.key === key)?.value;
+  const { group } = recovered(stored, self);
+  expect(under('contract')).toEqual({ group, contract });
+  expect(under('base')).toMatchObject({ state: { contract } });
+  expect(under('contract', true)).toBeUndefined();
+  expect(under('base', true)).toEqual({
+    index: 3,
+    term: 1,
+    state: { voters: [self], members: [] },
+  });
+});

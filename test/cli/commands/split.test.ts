@@ -1,0 +1,113 @@
+/** Proves that `greenwave split` writes districts, and that a city is refused by whoever runs it. */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { runImport } from '../../../cli/commands/import.ts';
+import { runSplit } from '../../../cli/commands/split.ts';
+import { readCity } from '../../../runtime/files/city-file.ts';
+import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { installed } from '../../../runtime/files/installation.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-split-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const captured = () => {
+  const heard = { text: '', told: '' };
+  const outlet = {
+    text: (more: string) => {
+      heard.text += more;
+    },
+    told: (more: string) => {
+      heard.told += more;
+    },
+  };
+  return { heard, outlet };
+};
+
+const arterial = installed('districts/arterial.json');
+
+test('each district is a file that a node can be started with', () => {
+  const output = join(folder, 'arterial');
+  const { heard, outlet } = captured();
+  runSplit(arterial, { output, most: 4 }, outlet);
+  const files = readdirSync(output);
+  expect(files).toEqual(['arterial-1.json', 'arterial-2.json']);
+  const districts = files.map((file) => readDistrict(join(output, file)));
+  expect(districts.flatMap(({ intersections }) => intersections)).toHaveLength(6);
+  expect(heard.text).toBe('');
+  expect(heard.told).toContain(`2 districts of 3 intersections, written to ${output}`);
+});
+
+test('the summary can be one line of JSON', () => {
+  const { heard, outlet } = captured();
+  runSplit(arterial, { output: join(folder, 'json'), most: 4, json: true }, outlet);
+  expect(heard.told).toBe('');
+  expect(JSON.parse(heard.text)).toMatchObject({
+    city: 'arterial',
+    districts: [
+      { name: 'arterial-1', intersections: 3, neighbours: ['arterial-2'] },
+      { name: 'arterial-2', intersections: 3, neighbours: ['arterial-1'] },
+    ],
+  });
+});
+
+test('files of another split are not mixed with the new ones', () => {
+  const output = join(folder, 'again');
+  const { outlet } = captured();
+  runSplit(arterial, { output, most: 2 }, outlet);
+  const before = readdirSync(output);
+  expect(() => runSplit(arterial, { output, most: 4 }, outlet)).toThrow(
+    'remove the files of the last split',
+  );
+  expect(readdirSync(output)).toEqual(before);
+});
+
+test('a city is imported, refused by whoever runs it, and cut', async () => {
+  const count = 1100;
+  const city = join(folder, 'city.csv');
+  writeFileSync(city, streetOf(count));
+  const output = join(folder, 'city.json');
+  const { heard, outlet } = captured();
+  await runImport(city, { output }, outlet);
+  expect(heard.told).toContain(`cut the city next (greenwave split ${output} -o FOLDER)`);
+  expect(() => readDistrict(output)).toThrow(
+    `has ${count}, and a district at most 1000; cut the city: greenwave split CITY.json -o FOLDER`,
+  );
+  expect(readCity(output).intersections).toHaveLength(count);
+  runSplit(output, { output: join(folder, 'city') }, outlet);
+  const districts = readdirSync(join(folder, 'city'));
+  expect(districts).toHaveLength(12);
+  expect(readDistrict(join(folder, 'city', districts[0] ?? '')).intersections.length).toBeLessThan(
+    101,
+  );
+});
+
+/** A long street with a signal every 100 m, as Synchro writes it. */
+const streetOf = (count: number): string => {
+  const nodes = Array.from({ length: count }, (_, k) => k + 1);
+  const each = (line: (node: number) => string) => nodes.map(line).join('\n');
+  return `[Network]
+RECORDNAME,DATA
+Metric,1
+[Nodes]
+INTID,TYPE,X,Y
+${each((node) => `${node},0,${node * 100},0`)}
+[Links]
+RECORDNAME,INTID,EB,WB
+${each((node) => `Up ID,${node},${node - 1},${node + 1}\nDistance,${node},100,100\nSpeed,${node},50,50`)}
+[Lanes]
+RECORDNAME,INTID,EBT,WBT,NBT
+${each((node) => `Dest Node,${node},${node + 1},${node - 1},0\nPhase1,${node},2,2,4`)}
+[Timeplans]
+RECORDNAME,INTID,DATA
+${each((node) => `Cycle Length,${node},60`)}
+[Phases]
+RECORDNAME,INTID,D2,D4
+${each((node) =>
+  ['BRP,111,211', 'MinGreen,5,5', 'MaxGreen,26,26', 'Yellow,3,3', 'AllRed,1,1', 'LocalStart,0,30']
+    .map((line) => line.replace(',', `,${node},`))
+    .join('\n'),
+)}
+`;
+};

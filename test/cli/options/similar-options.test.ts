@@ -1,0 +1,18 @@
+/** An unknown option is answered with one that could be meant, or with none. */
+import { expect, test } from 'vitest';
+import { upCommand } from '../../../cli/commands/up.ts';
+import { similarOptions } from '../../../cli/options/similar-options.ts';
+
+const options = upCommand.options.flatMap(({ long }) => long ?? []);
+
+test.each([
+  ['--port', ['--page-port']],
+  ['--page', ['--page-port', '--no-page']],
+  ['--keyfile', ['--key-file']],
+  ['--demnad', ['--demand']],
+  ['--sed', ['--seed']],
+  ['--folder', []],
+  ['--keep', []],
+])('%s of `greenwave up` is taken for %j', (typed, meant) => {
+  expect(similarOptions(typed, options).sort()).toEqual([...meant].sort());
+});

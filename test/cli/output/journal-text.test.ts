@@ -1,0 +1,26 @@
+/** The time of day that terminals print says which time it is. */
+import { expect, test } from 'vitest';
+import { timeOfDay } from '../../../cli/output/journal-text.ts';
+
+const instant = Date.parse('2026-10-25T00:30:59.007Z');
+
+test.each([
+  [0, '00:30:59.007Z'],
+  [120, '02:30:59.007+02:00'],
+  [-210, '21:00:59.007-03:30'],
+  [345, '06:15:59.007+05:45'],
+])('with an offset of %i minutes it is %s', (offsetM, text) => {
+  expect(timeOfDay(instant, offsetM)).toBe(text);
+});
+
+test('by default it is the local time of this host', () => {
+  const [date, time] = [new Date(instant), timeOfDay(instant)];
+  const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()]
+    .map((part) => `${part}`.padStart(2, '0'))
+    .join('-');
+  expect(Date.parse(`${day}T${time}`)).toBe(instant);
+});
+
+test('the two hours of the night in which daylight saving time ends can be told apart', () => {
+  expect(timeOfDay(instant, 120)).not.toBe(timeOfDay(instant + 3_600_000, 60));
+});

@@ -1,0 +1,28 @@
+/** How `greenwave status` writes when signals turn green. */
+import { expect, test } from 'vitest';
+import { afterMs, timesToGreen } from '../../../cli/output/times-to-green.ts';
+import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
+
+const likely = (earliestMs: number, latestMs: number, likelyMs: number) => ({
+  earliestMs,
+  latestMs,
+  likelyMs,
+  confidence: 90,
+});
+
+const forecast: readonly GroupForecast[] = [
+  { group: 'S', isGreen: false, greenStart: { earliestMs: 12_000 } },
+  { group: 'N', isGreen: false, greenStart: likely(20_000, 30_000, 24_000) },
+  { group: 'E-l', isGreen: false, greenStart: likely(8_900, 9_100, 9_000) },
+  { group: 'W-l', isGreen: false, greenStart: likely(8_900, 9_100, 9_000) },
+  { group: 'W', isGreen: true, greenStart: likely(40_000, 40_000, 40_000) },
+  { group: 'walk', isGreen: false },
+];
+
+test('who waits is named in order, and what is not certain is called so', () => {
+  expect(timesToGreen(forecast)).toBe('E-l W-l 9 s, S after 12 s, N about 24 s');
+});
+
+test('time passes for all instants, and no time is negative', () => {
+  expect(timesToGreen(afterMs(forecast, 10_000))).toBe('E-l W-l 0 s, S after 2 s, N about 14 s');
+});

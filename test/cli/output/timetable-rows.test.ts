@@ -1,0 +1,39 @@
+/** The rows in which people write a timetable. */
+import { expect, test } from 'vitest';
+import { rowsOf, timetableOf } from '../../../cli/output/timetable-rows.ts';
+
+const plans = ['rush', 'night'].map((id) => ({ id, cycleS: 60, intersections: [] }));
+
+test('days with the same rows share a table, whatever the order of the rows', () => {
+  const rows = ['fri-mon 22:00 night', 'mon-fri 07:00 rush', 'MON,tue,wed-fri  09:30 -'];
+  const timetable = timetableOf(rows, { plans });
+  expect(timetable.week).toEqual([1, 2, 2, 2, 1, 3, 3]);
+  expect(rowsOf(timetable)).toEqual([
+    ['mon,fri', '07:00', 'rush'],
+    ['mon,fri', '09:30', '-'],
+    ['mon,fri', '22:00', 'night'],
+    ['tue,wed,thu', '07:00', 'rush'],
+    ['tue,wed,thu', '09:30', '-'],
+    ['sat,sun', '22:00', 'night'],
+  ]);
+  expect(rowsOf(timetableOf(['daily 00:00 rush'], { plans }))).toEqual([
+    ['daily', '00:00', 'rush'],
+  ]);
+});
+
+test.each([
+  ['mon 07:00', 'is not like "mon-fri 07:00 rush"'],
+  ['mon 24:00 rush', 'is not like'],
+  ['mon 07:00 rush hour', 'is not like'],
+  ['day 07:00 rush', 'names no days'],
+  ['mon-x 07:00 rush', 'names no days'],
+  ['mon 07:00 day', 'no plan day; the district file has rush, night'],
+])('%s is refused, and the message says why', (row, reason) => {
+  expect(() => timetableOf([row], { plans })).toThrow(reason);
+});
+
+test('two plans cannot begin at once', () => {
+  expect(() => timetableOf(['daily 07:00 rush', 'sun 07:00 night'], { plans })).toThrow(
+    'two plans begin on sun at 07:00',
+  );
+});

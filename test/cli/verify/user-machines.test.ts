@@ -1,0 +1,39 @@
+/** Finds machines in the modules of users, and generates tests of them. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { readMachines } from '../../../cli/verify/user-machines.ts';
+import { generatePaths } from '../../../simulation/test-generator/generate.ts';
+import { retold } from '../../../simulation/test-generator/table.ts';
+import { sourceOf } from '../../../simulation/test-generator/test-source.ts';
+import { ROOT } from '../../source-text.ts';
+
+const page = readFileSync(join(ROOT, 'docs/generated-tests.md'), 'utf8');
+const BARRIER = join(ROOT, 'examples/barrier.js');
+
+describe('the example of docs/generated-tests.md', () => {
+  test('is fully covered, and yields the tests that the page shows, which pass', async () => {
+    const [origin] = await readMachines(BARRIER, join(ROOT, 'docs'));
+    if (!origin) throw new Error('there is no machine');
+    const { name, machine, eventDomain } = origin.subject;
+    const { suite, coverage } = generatePaths(name, machine, eventDomain);
+    expect(coverage.uncovered).toEqual([]);
+    for (const one of suite.situations) {
+      expect(retold(machine, suite.words, one)).toBe(one.table);
+    }
+    const text = sourceOf(suite, origin);
+    expect(text).toContain("import { barrierMachine } from './barrier.js';");
+    expect(text).toContain("from 'greenwave/generate';");
+    const [, shown = 'nothing'] = /```ts\n(given\([\s\S]*?)```/.exec(page) ?? [];
+    expect(text.slice(-shown.length)).toBe(shown);
+  });
+});
+
+test('a missing module is reported by its path', async () => {
+  await expect(readMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: there is no such/);
+});
+
+test('a module without a machine is rejected with advice on what to export', async () => {
+  const path = join(ROOT, 'protocol/cluster/incarnation.ts');
+  await expect(readMachines(path, '.')).rejects.toThrow(/exports no machine/);
+});

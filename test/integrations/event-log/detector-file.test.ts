@@ -1,0 +1,48 @@
+/** The file of detectors may be CSV or JSON, with the usual names of columns. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-detectors-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const read = async (text: string) => {
+  const file = join(folder, 'detectors');
+  writeFileSync(file, text);
+  return readDetectors(file);
+};
+
+const DETECTORS = [
+  { device: '12', phase: 2, purpose: 'Advance', channel: 1 },
+  { device: '12', phase: 4, purpose: 'Stopbar Count', channel: 7 },
+];
+const row = { DeviceId: 12, Phase: 2, Function: 'Advance', Parameter: 1 };
+const other = { 'Signal ID': '12', phase: 4, type: 'Stopbar Count', channel: 7 };
+
+test.each([
+  [
+    'CSV',
+    'DeviceId,Phase,Function,Parameter\n12,2,Advance,1\n12,4,Stopbar Count,7\n12,2,Advance,1\n',
+  ],
+  [
+    'CSV of a spreadsheet',
+    'signal id;detector;phase;type\r\n12,0;1;2;advance\r\n12;7;4;Stopbar Count',
+  ],
+  ['a list in JSON', JSON.stringify([row, other], null, 2)],
+  ['an object a line', `${JSON.stringify(row)}\n${JSON.stringify(other)}\n`],
+])('%s', async (_, text) => {
+  expect(await read(text)).toEqual(DETECTORS);
+});
+
+test.each([
+  ['DeviceId,Phase,Function,Parameter\n', /detectors lists no detectors$/],
+  ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be a whole number, but/],
+  ['DeviceId,Phase,Parameter\n12,2,1', /:1 names no column Function, but “DeviceId,Phase,Param/],
+  ['[{"DeviceId": 12}]', /, entry 1: Phase must be a whole number, but is “”; correct the row$/],
+  ['{"DeviceId": 12\n', /:1 is not valid JSON: /],
+  ['[null]', /, entry 1: Phase must be a whole number/],
+])('%j is rejected with the place and the cause', async (text, message) => {
+  await expect(read(text)).rejects.toThrow(message);
+});

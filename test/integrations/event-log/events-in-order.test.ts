@@ -1,0 +1,66 @@
+/** Logs may be given in any order, may overlap, and may themselves be in disorder. */
+import { expect, test } from 'vitest';
+import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
+import { asCsv, asEconolite } from './log-writers.ts';
+import { readWritten } from './written-log.ts';
+
+const BEGIN = Date.UTC(2026, 4, 12, 8);
+const HOUR_S = 3_600;
+/** An event every minute, for three hours. */
+const eventsOf = (device: string): LogEvent[] =>
+  Array.from({ length: 180 }, (_, k) => {
+    return { at: BEGIN + k * 60_000, device, code: 82, parameter: k % 8 };
+  });
+const ALL = eventsOf('12');
+const within = (from: number, to: number) =>
+  ALL.filter(({ at }) => at >= BEGIN + from * HOUR_S * 1000 && at < BEGIN + to * HOUR_S * 1000);
+
+test('files of one cabinet are one log, whatever their order and format', async () => {
+  const files = {
+    '12_2026_05_12_1000.csv': asCsv(within(2, 3)),
+    '12_2026_05_12_0800.dat': asEconolite(BEGIN, within(0, 1)),
+    '12_2026_05_12_0900.dat': asEconolite(BEGIN + HOUR_S * 1000, within(1, 2)),
+  };
+  expect((await readWritten(files)).events).toEqual(ALL);
+});
+
+test('what several files have counts once', async () => {
+  const files = { a: asCsv(within(0, 2)), b: asCsv(within(1, 3)), c: asCsv([...ALL, ...ALL]) };
+  expect((await readWritten(files)).events).toEqual(ALL);
+});
+
+test('a log without events does not matter', async () => {
+  expect((await readWritten({ a: '', b: asCsv([]), c: asCsv(ALL) })).events).toEqual(ALL);
+});
+
+test('logs in disorder are sorted', async () => {
+  const { events } = await readWritten({ log: asCsv([...ALL].reverse()) });
+  expect(events).toEqual(ALL);
+});
+
+test('cabinets that were logged side by side keep their own events', async () => {
+  const other = eventsOf('9');
+  const files = { all: asCsv([...ALL, ...other]), again: asCsv(other) };
+  const { events } = await readWritten(files);
+  expect(events).toHaveLength(360);
+  expect(events.filter(({ device }) => device === '9')).toEqual(other);
+});
+
+test('a date that proves the day to stand first is heeded in the whole log', async () => {
+  const rows = ['time,event,param', '12/05/2026 23:59:59,82,1', '13/05/2026 00:00:01,81,1'];
+  const { events } = await readWritten({ log: rows.join('\n') });
+  expect(events.map(({ at }) => at)).toEqual([
+    Date.UTC(2026, 4, 12, 23, 59, 59),
+    Date.UTC(2026, 4, 13, 0, 0, 1),
+  ]);
+});
+
+test.each([
+  ['12_2026_05_12_0800.dat', '12'],
+  ['ECON_10.0.0.1_2026_05_12_0800.datZ', 'ECON_10.0.0.1'],
+  ['Main St 2026-05-12.csv', 'Main St'],
+  ['7185.xml', '7185'],
+])('the log %s is of the cabinet %s', async (name, device) => {
+  const [event] = (await readWritten({ [name]: asEconolite(BEGIN, within(0, 1)) })).events;
+  expect(event?.device).toBe(device);
+});

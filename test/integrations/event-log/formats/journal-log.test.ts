@@ -1,0 +1,52 @@
+/** A journal of a district is read as the event logs of its intersections. */
+import { expect, test } from 'vitest';
+import { FORCE_OFF, GREEN, WALK } from '../../../../integrations/event-log/event-codes.ts';
+import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
+import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+import { createCity } from '../../../../simulation/district/city.ts';
+import { readWritten } from '../written-log.ts';
+
+const journal = async () => {
+  const lines: JournalLine[] = [];
+  const city = createCity({ seed: 5, district: 2, journal: (line) => lines.push(line) });
+  city.start();
+  await city.run(150_000);
+  return lines;
+};
+
+test('the greens of a journal are those of its lamps, and have their reasons', async () => {
+  const lines = await journal();
+  const shown = new Map<string, Lamps>();
+  let greens = 0;
+  for (const line of lines) {
+    if (line.kind !== 'lamps') continue;
+    const before = shown.get(line.intersection) ?? {};
+    shown.set(line.intersection, line.lamps);
+    greens += Object.keys(before).filter(
+      (group) => isGreen(line.lamps[group]) && !isGreen(before[group]),
+    ).length;
+  }
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  const cutOff = `${text}${JSON.stringify(lines.at(-1)).slice(0, 20)}`;
+  const { events, notes } = await readWritten({ 'town.jsonl': cutOff });
+  expect(greens).toBeGreaterThan(10);
+  expect(events.filter(({ code }) => code === GREEN || code === WALK)).toHaveLength(greens);
+  expect(events.some(({ code }) => code === FORCE_OFF)).toBe(true);
+  expect([...new Set(events.map(({ device }) => device))].sort()).toEqual([...shown.keys()].sort());
+  expect(notes).toEqual(['town.jsonl is cut off in the middle of a line; it was read to there']);
+});
+
+test('what only begins like a journal is refused with its place', async () => {
+  const opening = { opening: { streets: { intersections: [{ id: 'x', groups: [] }] } } };
+  const text = `${JSON.stringify(opening)}\n{"t":5,"kind":"fact"}\n`;
+  await expect(readWritten({ 'odd.jsonl': text })).rejects.toThrow(
+    'odd.jsonl:2 is no line of a journal',
+  );
+});
+
+test('a journal without its beginning is refused with the remedy', async () => {
+  const line = { t: 5, node: 'n1', kind: 'lamps', intersection: 'x', lamps: { a: 'red' } };
+  await expect(readWritten({ 'late.jsonl': `${JSON.stringify(line)}\n` })).rejects.toThrow(
+    'late.jsonl describes no intersection; take a journal from the start of its district',
+  );
+});

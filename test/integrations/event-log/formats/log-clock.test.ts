@@ -1,0 +1,61 @@
+/** Times of events are read in the forms that controllers, databases and spreadsheets write. */
+import { describe, expect, test } from 'vitest';
+import { DateOrderError, LogClock } from '../../../../integrations/event-log/formats/log-clock.ts';
+
+const MOMENT = Date.UTC(2024, 4, 13, 15, 4, 5, 100);
+
+test.each([
+  '2024-05-13 15:04:05.1',
+  '2024-05-13 15:04:05.100000',
+  '2024-05-13T15:04:05.100Z',
+  '2024-05-13T15:04:05.1-07:00',
+  '2024-05-13 15:04:05,1',
+  '2024/05/13 15:04:05.1',
+  '5/13/2024 3:04:05.1 PM',
+  '05-13-2024 15:04:05.1',
+  '13.05.2024 15:04:05,1',
+  '13/05/24 15:04:05.1',
+  '13-May-2024 15:04:05.1',
+  'May 13, 2024 3:04:05.1 p.m.',
+  ' 2024-05-13 15:04:05.1 ',
+  '1715612645.1',
+  '1715612645100',
+  '1715612645100000',
+  '45425.62783680556',
+])('%s', (text) => {
+  expect(new LogClock().read(text)).toBe(MOMENT);
+});
+
+test.each([
+  '',
+  'noon',
+  '15:04:05',
+  '2024-13-05 15:04:05',
+  '2024-02-30 15:04:05',
+  '2024-05-13 25:04:05',
+  '2024-05-13 15:64:05',
+  '2024-05-13 15:04:05.x',
+])('“%s” is no time of an event', (text) => {
+  expect(new LogClock().read(text)).toBeUndefined();
+});
+
+describe('whether the day or the month stands first', () => {
+  const dayOf = (ms: number | undefined) => new Date(ms ?? 0).toISOString().slice(0, 10);
+
+  test('is guessed by the sign between them', () => {
+    expect(dayOf(new LogClock().read('05/06/2024 08:00'))).toBe('2024-05-06');
+    expect(dayOf(new LogClock().read('05.06.2024 08:00'))).toBe('2024-06-05');
+  });
+
+  test('is as the first date says that proves it', () => {
+    const clock = new LogClock();
+    clock.read('13/05/2024 08:00');
+    expect(dayOf(clock.read('05/06/2024 08:00'))).toBe('2024-06-05');
+  });
+
+  test('needs the log to be read again if the guess was wrong', () => {
+    const clock = new LogClock();
+    clock.read('12/05/2024 23:59');
+    expect(() => clock.read('13/05/2024 00:00')).toThrow(DateOrderError);
+  });
+});

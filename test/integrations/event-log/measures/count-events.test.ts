@@ -1,0 +1,60 @@
+/** Several cabinets and measures are counted in one pass, and intervals with gaps are left out. */
+import { expect, test } from 'vitest';
+import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
+import { actuations } from '../../../../integrations/event-log/measures/actuations.ts';
+import { countEvents } from '../../../../integrations/event-log/measures/count-events.ts';
+import { hasData } from '../../../../integrations/event-log/measures/has-data.ts';
+import type { Measure } from '../../../../integrations/event-log/measures/measure.ts';
+import { timeline } from '../../../../integrations/event-log/measures/timeline.ts';
+import { at, eventsIn } from './hand-written-log.ts';
+
+const counted = (events: readonly LogEvent[], measures: readonly Measure[]) => {
+  const rows: string[] = [];
+  const gaps: string[] = [];
+  const { add, end } = countEvents({
+    measures,
+    detectors: [],
+    to: at('8:59:59').getTime(),
+    binMs: 15 * 60_000,
+    give: ({ name }, { DeviceId, TimeStamp, StartTime, Total = '' }) => {
+      const time = (TimeStamp ?? StartTime) as Date;
+      rows.push(`${name} ${DeviceId} ${time.toISOString().slice(11, 16)} ${Total}`.trim());
+    },
+    tellGaps: (device, { incomplete, complete }) =>
+      void gaps.push(`${device}: ${incomplete} incomplete, ${complete} complete`),
+  });
+  events.forEach(add);
+  end();
+  return { rows, gaps };
+};
+
+/** Three events every five minutes, but for some. */
+const busy = (device: string, ...without: readonly number[]): LogEvent[] =>
+  Array.from({ length: 6 }, (_, k) => k * 5)
+    .filter((minute) => !without.includes(minute))
+    .flatMap((minute) => eventsIn(`8:${`${minute}`.padStart(2, '0')}:01 82 1, 81 1, 82 2`, device));
+
+test('rows of intervals with gaps are left out, and their number is told', () => {
+  const greens = eventsIn('8:14:00 1 2\n8:22:00 7 2', '9');
+  const { rows, gaps } = counted(
+    [...busy('10'), ...busy('9', 20), ...greens],
+    [timeline, actuations],
+  );
+  // Cabinets are in order of their numbers.
+  expect(rows).toEqual([
+    'timeline 9 08:14',
+    'actuations 9 08:00 3',
+    'actuations 9 08:00 3',
+    'actuations 10 08:00 3',
+    'actuations 10 08:00 3',
+    'actuations 10 08:15 3',
+    'actuations 10 08:15 3',
+  ]);
+  expect(gaps).toEqual(['9: 1 incomplete, 1 complete']);
+});
+
+test('every five minutes need three events that are not of a single maker', () => {
+  expect(counted(busy('1'), [hasData]).rows).toEqual(['has_data 1 08:00', 'has_data 1 08:15']);
+  const own = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
+  expect(counted([...busy('1', 5), ...own], [hasData]).rows).toEqual(['has_data 1 08:15']);
+});

@@ -1,0 +1,47 @@
+/** A detector is judged by its own past: the same time of other days, and the week before. */
+import { expect, test } from 'vitest';
+import { detectorHealth } from '../../../../integrations/event-log/measures/detector-health.ts';
+import type { Row } from '../../../../integrations/event-log/measures/measure.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const FROM = Date.UTC(2026, 4, 1);
+
+/** Counts for each hour of five weeks: 12 by day and 4 by night, but for one hour. */
+const rowsWith = (unusual: { readonly at: number; readonly total: number }): Row[] => {
+  const rows: Row[] = [];
+  const hours = Array.from({ length: 35 * 24 }, (_, k) => FROM + k * HOUR_MS);
+  const to = hours.at(-1) ?? 0;
+  const { add, end } = detectorHealth.count(
+    { device: '12', detectors: [], to, binMs: HOUR_MS, completeBins: () => hours },
+    (row) => void rows.push(row),
+  );
+  for (const at of hours) {
+    const usual = at % DAY_MS >= 8 * HOUR_MS ? 12 : 4;
+    const total = at === unusual.at ? unusual.total : usual;
+    for (let k = 0; k < total; k += 1) add({ at: at + k, device: '12', code: 82, parameter: 5 });
+  }
+  end();
+  return rows;
+};
+
+test.each([
+  ['too little', 0],
+  ['too much', 60],
+])('%s for the time of day is an anomaly', (_, total) => {
+  const at = FROM + 16 * DAY_MS + 10 * HOUR_MS;
+  const rows = rowsWith({ at, total });
+  // The first week is only compared with.
+  expect(rows).toHaveLength(28 * 24);
+  expect(rows.filter(({ anomaly }) => anomaly)).toEqual([
+    {
+      TimeStamp: new Date(at),
+      DeviceId: '12',
+      Detector: 5,
+      Total: total,
+      prediction: 12,
+      resid: total - 12,
+      anomaly: true,
+    },
+  ]);
+});

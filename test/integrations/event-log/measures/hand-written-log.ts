@@ -1,0 +1,58 @@
+/** Counts a log that a test writes down: a line for each event, with its time, code and parameter. */
+import type { Detector, Purpose } from '../../../../integrations/event-log/detectors.ts';
+import { parseClock } from '../../../../integrations/event-log/formats/clock-text.ts';
+import { compareEvents, type LogEvent } from '../../../../integrations/event-log/log-event.ts';
+import { binOf } from '../../../../integrations/event-log/measures/bins.ts';
+import type { Measure, Row } from '../../../../integrations/event-log/measures/measure.ts';
+
+const DAY = '2026-05-12';
+const DEVICE = 'Main St';
+const BIN_MS = 15 * 60_000;
+
+/** The moment of a time of day. */
+export const at = (time: string): Date => new Date(parseClock(`${DAY} ${time}`) ?? Number.NaN);
+
+/** Events of one moment may share a line: `8:00:04 7 2, 8 2`. */
+export const eventsIn = (log: string, device = DEVICE): LogEvent[] =>
+  log
+    .trim()
+    .split('\n')
+    .flatMap((line) => {
+      const [, time = '', rest = ''] = /^\s*(\S+) (.*)$/.exec(line) ?? [];
+      return rest.split(',').map((event) => {
+        const [code = Number.NaN, parameter = Number.NaN] = event.trim().split(' ').map(Number);
+        return { at: at(time).getTime(), device, code, parameter };
+      });
+    })
+    .sort(compareEvents);
+
+/** Detectors by channel. */
+type Detectors = Readonly<Record<number, readonly [Purpose, phase: number]>>;
+
+export const detectorsIn = (detectors: Detectors): Detector[] =>
+  Object.entries(detectors).map(([channel, [purpose, phase]]) => {
+    return { device: DEVICE, channel: Number(channel), purpose, phase };
+  });
+
+/**
+ * The rows of a measure, as if the log had no gap in an interval with events. The columns that are the
+ * same in all are left out.
+ */
+export const rowsOf = (measure: Measure, log: string, detectors: Detectors = {}): Row[] => {
+  const events = eventsIn(log);
+  const rows: Row[] = [];
+  const bins = new Set(events.map((event) => binOf(event.at, BIN_MS)));
+  const { add, end } = measure.count(
+    {
+      device: DEVICE,
+      detectors: detectorsIn(detectors),
+      to: events.at(-1)?.at ?? 0,
+      binMs: BIN_MS,
+      completeBins: () => [...bins],
+    },
+    ({ DeviceId, ...row }) => void rows.push(row),
+  );
+  events.forEach(add);
+  end();
+  return rows;
+};

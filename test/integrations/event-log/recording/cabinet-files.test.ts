@@ -1,0 +1,87 @@
+/** What the processes of a cabinet have written is one log, also after a power cut. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import {
+  cabinetFile,
+  cabinetRecords,
+} from '../../../../integrations/event-log/files/cabinet-files.ts';
+import { mergeRecords } from '../../../../integrations/event-log/recording/merge-records.ts';
+import { readRecord, recordText } from '../../../../integrations/event-log/recording/records.ts';
+
+const MAY = Date.UTC(2026, 4, 12, 8);
+
+const event = (afterS: number, code: number) => ({ at: MAY + afterS * 1000, code, parameter: 2 });
+
+const line = (counter: number, ...events: ReturnType<typeof event>[]) =>
+  recordText({ run: 'k3x9a1', counter, events });
+
+/** Writes files, by writer, and reads them back as `seconds code`. */
+const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [writer, text] of Object.entries(files)) {
+    const [name = '', old = ''] = writer.split('.');
+    const file = cabinetFile(folder, 'Main St', name) + (old && `.${old}`);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+  const notes: string[] = [];
+  const note = (text: string) => void notes.push(text.replace(/^.*\//, ''));
+  const events: string[] = [];
+  for await (const some of mergeRecords(
+    await cabinetRecords(folder, 'Main St', { sinceMs, note }),
+  )) {
+    events.push(...some.map(({ at, code }) => `${(at - MAY) / 1000} ${code}`));
+  }
+  return { events, notes };
+};
+
+test('a record is read as it was written, and no part of one is a record', () => {
+  const record = { run: 'k3x9a1', counter: 7, events: [event(1.2, 1), event(1.9, 82)] };
+  const text = recordText(record);
+  expect(readRecord(text)).toEqual(record);
+  for (let length = 0; length < text.length; length += 1) {
+    expect(readRecord(text.slice(0, length)), text.slice(0, length)).toBeUndefined();
+  }
+});
+
+test('events of lamp driver and node come in order of time, also those that were known late', async () => {
+  const { events } = await readBack({
+    lamps: `\n${line(1, event(0, 1))}\n\n${line(2, event(20, 7), event(20, 8))}\n${line(3, event(400, 1))}\n`,
+    'node-n1': `\n${line(1, event(1, 43))}\n${line(2, event(26, 131), event(20, 4))}\n`,
+  });
+  expect(events).toEqual(['0 1', '1 43', '20 4', '20 7', '20 8', '26 131', '400 1']);
+});
+
+test('what a power cut has left is left out with a word, and what was written twice counts once', async () => {
+  const whole = line(2, event(5, 8));
+  const { events, notes } = await readBack({
+    lamps: `\n${line(1, event(0, 1))}\n${whole.slice(0, 30)}\n${whole}\n${whole}\n\0\0\0\0`,
+  });
+  expect(events).toEqual(['0 1', '5 8']);
+  expect(notes).toEqual([
+    'lamps.log: 2 records are left out, because a power cut or a full disk has cut them off',
+  ]);
+});
+
+test('a full file goes on in the next, and old events are left out on demand', async () => {
+  const files = {
+    'lamps.old': `\n${line(1, event(0, 1))}\n${line(2, event(10, 8))}\n`,
+    lamps: `\n${line(3, event(20, 1))}\n`,
+  };
+  expect((await readBack(files)).events).toEqual(['0 1', '10 8', '20 1']);
+  expect((await readBack(files, MAY + 5_000)).events).toEqual(['10 8', '20 1']);
+});
+
+test('reading begins near the wanted time, however long the file is, and misses nothing', async () => {
+  const lines = Array.from({ length: 5_000 }, (_, k) => line(k + 1, event(k, 1), event(k, 8)));
+  const files = { lamps: `\n${lines.join('\n\n')}\n` };
+  for (const sinceS of [0, 1, 1_700, 4_998, 4_999, 5_000]) {
+    const { events, notes } = await readBack(files, MAY + sinceS * 1000);
+    expect(events).toHaveLength(2 * (5_000 - sinceS));
+    expect(events[0]).toBe(sinceS < 5_000 ? `${sinceS} 1` : undefined);
+    expect(notes).toEqual([]);
+  }
+});

@@ -1,0 +1,53 @@
+/** What is written in the formats of the field is read back as it was. */
+import { expect, test } from 'vitest';
+import { compareEvents, type LogEvent } from '../../../integrations/event-log/log-event.ts';
+import { CSV_HEADER, csvText } from '../../../integrations/event-log/writing/csv-text.ts';
+import {
+  econoliteBytes,
+  econoliteHeader,
+  econoliteName,
+  hourOf,
+} from '../../../integrations/event-log/writing/econolite-bytes.ts';
+import {
+  MAXTIME_BEGIN,
+  MAXTIME_END,
+  maxtimeText,
+} from '../../../integrations/event-log/writing/maxtime-text.ts';
+import { readWritten } from './written-log.ts';
+
+const BEGIN = Date.UTC(2026, 4, 12, 8, 59, 50);
+
+const events: LogEvent[] = Array.from({ length: 400 }, (_, k) => ({
+  at: BEGIN + k * 100,
+  device: '12',
+  code: [1, 8, 82, 200][k % 4] ?? 0,
+  parameter: (k * 7) % 256,
+})).sort(compareEvents);
+
+test('CSV', async () => {
+  const { events: read, notes } = await readWritten({ 'log.csv': CSV_HEADER + csvText(events) });
+  expect(read).toEqual(events);
+  expect(notes).toEqual([]);
+});
+
+test('MAXTIME XML, in several pieces', async () => {
+  const pieces = [maxtimeText(events.slice(0, 9), 1), maxtimeText(events.slice(9), 10)];
+  const text = [MAXTIME_BEGIN, ...pieces, MAXTIME_END].join('');
+  const { events: read, notes } = await readWritten({ 'log.xml': text }, '12');
+  expect(read).toEqual(events);
+  expect(notes).toEqual([]);
+});
+
+test('Econolite’s files, one for each hour, which name their cabinet', async () => {
+  const hours = [...new Set(events.map(({ at }) => hourOf(at)))];
+  expect(hours).toHaveLength(2);
+  const files = hours.map((hour) => {
+    const own = events.filter(({ at }) => hourOf(at) === hour);
+    const bytes = [econoliteHeader('12', hour, [2, 4]), econoliteBytes(own, hour)];
+    return [econoliteName('12', hour), Buffer.concat(bytes)] as const;
+  });
+  expect(files.map(([name]) => name)).toEqual(['12_2026_05_12_0800.dat', '12_2026_05_12_0900.dat']);
+  const { events: read, notes } = await readWritten(Object.fromEntries(files));
+  expect(read).toEqual(events);
+  expect(notes).toEqual([]);
+});

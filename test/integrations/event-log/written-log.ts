@@ -1,0 +1,37 @@
+/** Reads a log that a test has written to a file, with what is remarked about it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { eventsInOrder } from '../../../integrations/event-log/files/events-in-order.ts';
+import { survey } from '../../../integrations/event-log/files/survey.ts';
+import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
+
+export interface ReadLog {
+  readonly events: LogEvent[];
+  /** Remarks and errors name the file without its folder. */
+  readonly notes: string[];
+}
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+
+/** Reads files as one log. Throws `LogError`. */
+export const readWritten = async (files: Files, device?: string): Promise<ReadLog> => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
+  const notes: string[] = [];
+  const note = (text: string) => void notes.push(text.replaceAll(`${folder}/`, ''));
+  try {
+    const logs = [];
+    for (const [name, content] of Object.entries(files)) {
+      writeFileSync(join(folder, name), content);
+      logs.push(await survey(join(folder, name), { device, note }));
+    }
+    const events: LogEvent[] = [];
+    for await (const some of eventsInOrder(logs)) events.push(...some);
+    return { events, notes };
+  } catch (error) {
+    if (error instanceof Error) error.message = error.message.replaceAll(`${folder}/`, '');
+    throw error;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+};

@@ -1,0 +1,89 @@
+/** The map of a district has its intersections and links where they are. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { geojsonExport } from '../../../integrations/geojson/export-geojson.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+
+const district = readDistrict(shippedDistrict);
+
+interface Feature {
+  readonly geometry: { readonly type: string; readonly coordinates: readonly unknown[] };
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
+test('points are intersections with groups and plans, and lines are links, in degrees', () => {
+  const { text, count } = geojsonExport(district, { origin: '50, 8' });
+  const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
+  expect(features).toHaveLength(count);
+  expect(count).toBe(district.intersections.length + district.links.length);
+  const [first, second] = features;
+  expect(first?.geometry).toEqual({ type: 'Point', coordinates: [8, 50] });
+  expect(first?.properties).toMatchObject({
+    id: 'a1',
+    number: 1,
+    groups: expect.arrayContaining([expect.anything()]),
+    plans: [{ id: district.plans[0]?.id }],
+  });
+  const [from, to] = district.intersections;
+  const eastM = (to?.position[0] ?? 0) - (from?.position[0] ?? 0);
+  // A degree of longitude has 71.7 km at this latitude.
+  expect(second?.geometry.coordinates[0]).toBeCloseTo(8 + eastM / 71_700, 4);
+  expect(features.at(-1)?.geometry.type).toBe('LineString');
+});
+
+describe('with a status', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-status-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const written = (text: string) => {
+    const file = join(folder, 'now.json');
+    writeFileSync(file, text);
+    return { origin: '50,8', status: file };
+  };
+  const status = {
+    nodes: [
+      { node: 'n1', district: district.name, intersection: 'a1', role: 'leader' },
+      { node: 'n2', district: 'elsewhere', intersection: 'a2', role: 'backup' },
+    ],
+    forecasts: [
+      {
+        intersection: 'a1',
+        groups: [
+          { group: 'W-s', isGreen: true },
+          { group: 'W-l', isGreen: false },
+        ],
+      },
+    ],
+    alarms: [{ alarm: 'lampsLost', sinceMs: 5, nodes: ['n1'] }],
+    orders: [{ intersection: 'a1', order: 'stage', of: 'main' }],
+  };
+
+  test('intersections have the signals that are green, alarms and orders', () => {
+    const { text } = geojsonExport(district, written(JSON.stringify(status)));
+    const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
+    const [first, second] = features.map(({ properties }) => properties['now']);
+    expect(first).toEqual({
+      nodes: ['n1'],
+      green: ['W-s'],
+      alarms: ['n1 has no lamp driver'],
+      orders: ['stage main'],
+    });
+    expect(second).toEqual({ nodes: [], green: [], alarms: [], orders: [] });
+  });
+
+  test.each([
+    ['another file', '{}', 'is not what greenwave status --json prints'],
+    ['no JSON', 'group 1', 'is not what greenwave status --json prints'],
+    ['another district', JSON.stringify({ ...status, nodes: [] }), 'it has no node of arterial'],
+  ])('%s is refused by name', (_, text, reason) => {
+    expect(() => geojsonExport(district, written(text))).toThrow(reason);
+  });
+});
+
+test.each([undefined, '', '50', '91,8', '50,8,3', 'north,west'])(
+  'an origin of %s is refused with the remedy',
+  (origin) => {
+    expect(() => geojsonExport(district, { origin })).toThrow('say where intersection a1 is');
+  },
+);

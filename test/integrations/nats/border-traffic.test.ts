@@ -1,0 +1,33 @@
+/** What one district tells of its traffic reaches the planner of a node in the next one. */
+import { expect, test } from 'vitest';
+import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
+import { JoinedDistricts } from '../../../tools/bench/city/joined-districts.ts';
+
+/** The signal groups at a4 for the street from a3, which is in the other district. */
+const ENDS = ['W-s', 'W-l'];
+const areEnds = (groups: readonly string[] = []) => groups.some((group) => ENDS.includes(group));
+
+/** Whether the node at a4 now plans a green that it would not plan without the other district. */
+const plansByIt = (districts: JoinedDistricts): boolean => {
+  const context = districts.nodeAt('a4').stateOf('phases')?.context as Phases | undefined;
+  const { intersection, now, expected, walks = [] } = context ?? {};
+  if (!intersection || !now || !expected?.coming) return false;
+  const coming = expected.coming.filter(
+    ({ vehicles }) => !vehicles.some(({ groups }) => areEnds(groups)),
+  );
+  const view = { intersection, stage: now.stage, walks };
+  const told = planNextStage({ ...view, expected });
+  const untold = planNextStage({ ...view, expected: { ...expected, coming } });
+  return areEnds(told?.green) && !areEnds(untold?.green);
+};
+
+test('a node plans a green for vehicles that only the other district has seen', async () => {
+  const districts = new JoinedDistricts({ seed: 1, perHour: 400, isTold: true });
+  let isPlanned = false;
+  for (let second = 0; second < 900 && !isPlanned; second += 1) {
+    await districts.run(1);
+    isPlanned = plansByIt(districts);
+  }
+  expect(isPlanned).toBe(true);
+}, 120_000);

@@ -1,0 +1,137 @@
+/** What the centre makes of the messages of its districts, in whatever order and however often they come. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { CityState, DISTRICTS_MAX } from '../../../../integrations/nats/centre/city-state.ts';
+import { HAPPENINGS_MAX } from '../../../../integrations/nats/centre/happenings.ts';
+import { bytesOf, type LogPart } from '../../../../integrations/nats/messages.ts';
+import { streamsOf, subjectsOf } from '../../../../integrations/nats/subjects.ts';
+import { delivered, event, map, NOW_MS, summary, told } from './told.ts';
+
+const MINUTE = 60_000;
+
+test('a summary that comes directly is as old as its way, and a stored one as its sender says', () => {
+  const state = new CityState();
+  const old = summary('north', { atMs: NOW_MS - 60 * MINUTE });
+  expect(state.hear(delivered('summary', old, { from: 'north' }))).toMatchObject({
+    news: { name: 'north', seenMs: NOW_MS - 60 * MINUTE },
+  });
+  // The clock of this district is an hour late.
+  expect(state.hear(delivered('summary', { ...old, term: 2 } as typeof old))).toMatchObject({
+    news: { name: 'north', seenMs: NOW_MS, summary: { term: 2 } },
+  });
+});
+
+test('what was stored does not replace what came directly', () => {
+  const state = new CityState();
+  state.hear(delivered('summary', summary('north', { term: 5 })));
+  const before = summary('north', { term: 4, atMs: NOW_MS - 1 });
+  expect(state.hear(delivered('summary', before, { from: 'north' }))).toBeUndefined();
+  expect(state.districts).toMatchObject([{ name: 'north', summary: { term: 5 } }]);
+});
+
+test('a district whose clock is a year ahead is not taken to be younger than now', () => {
+  const state = new CityState();
+  const ahead = summary('north', { atMs: NOW_MS + 365 * 24 * 60 * MINUTE });
+  state.hear(delivered('summary', ahead, { from: 'north' }));
+  expect(state.districts[0]?.seenMs).toBe(NOW_MS);
+  // And what comes directly is believed all the same.
+  state.hear(delivered('summary', summary('north', { term: 9 })));
+  expect(state.districts[0]?.summary?.term).toBe(9);
+});
+
+test.each([
+  [
+    'a summary on the subject of another district',
+    delivered('summary', summary('north'), { on: 'south' }),
+  ],
+  [
+    'a summary in the stream of another district',
+    delivered('summary', summary('north'), { from: 'south' }),
+  ],
+  [
+    'an event in the stream of another district',
+    delivered('event', event('north', 'e'), { from: 'south' }),
+  ],
+  [
+    'an event on the subject of another event',
+    { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').event('f') },
+  ],
+  [
+    'an event that says it is a summary',
+    { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').summary },
+  ],
+  [
+    'a subject without a meaning',
+    { ...delivered('summary', summary('north')), subject: 'greenwave' },
+  ],
+  ['a summary without its fields', delivered('summary', told('north'))],
+  ['no JSON', { ...delivered('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
+])('%s is refused and counted', (_, delivery) => {
+  const state = new CityState();
+  expect(state.hear(delivery)).toMatchObject({ kind: 'refused' });
+  expect(state.refused).toBe(1);
+  expect(state.districts).toEqual([]);
+});
+
+test('a district more than the centre shows is refused, and those it has go on', () => {
+  const state = new CityState();
+  for (let k = 0; k < DISTRICTS_MAX; k += 1) state.hear(delivered('summary', summary(`d${k}`)));
+  expect(state.hear(delivered('summary', summary('more')))).toMatchObject({ kind: 'refused' });
+  expect(state.hear(delivered('summary', summary('d0')))).toMatchObject({ kind: 'news' });
+  expect(state.districts).toHaveLength(DISTRICTS_MAX);
+});
+
+test('in any order and however often events come, each of the latest is shown once, the latest first', () => {
+  const arrivals = fc.array(fc.integer({ min: 0, max: 2 * HAPPENINGS_MAX }), { maxLength: 600 });
+  fc.assert(
+    fc.property(arrivals, (numbers) => {
+      const state = new CityState();
+      let shown = 0;
+      for (const k of numbers) {
+        const heard = state.hear(delivered('event', event('north', `e${k}`, NOW_MS + k)));
+        if (heard) shown += 1;
+      }
+      const latest = [...new Set(numbers)].sort((a, b) => b - a).slice(0, HAPPENINGS_MAX);
+      const ids = state.districts.flatMap(({ happenings = [] }) => happenings.map(({ id }) => id));
+      expect(ids).toEqual(latest.map((k) => `e${k}`));
+      expect(shown).toBeGreaterThanOrEqual(ids.length);
+      expect(shown).toBeLessThanOrEqual(new Set(numbers).size);
+    }),
+    { seed: 1, numRuns: 100 },
+  );
+});
+
+const part = (fromMs: number, untilMs: number, more: Partial<LogPart> = {}) => ({
+  subject: subjectsOf('north').log('x1'),
+  data: bytesOf({ ...told('north'), intersection: 'x1', fromMs, untilMs, rows: [], ...more }),
+  origin: streamsOf('north').past,
+  nowMs: NOW_MS,
+});
+
+test('a part of a log that is missing is named, once, with its beginning and its end', () => {
+  const state = new CityState();
+  expect(state.hear(part(1000, 2000))).toBeUndefined();
+  expect(state.hear(part(2000, 3000))).toBeUndefined();
+  const missing = { kind: 'logMissing', sinceMs: 3000, atMs: 5000 };
+  expect(state.hear(part(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
+  // The same again, and what follows it.
+  expect(state.hear(part(5000, 6000))).toBeUndefined();
+  expect(state.hear(part(6000, 7000))).toBeUndefined();
+});
+
+test('what the gateway itself calls lost is named, also before the first part that is known', () => {
+  const state = new CityState();
+  expect(state.hear(part(5000, 6000, { lostMs: 2000 }))).toMatchObject({
+    news: { happenings: [{ kind: 'logMissing', sinceMs: 3000, atMs: 5000 }] },
+  });
+});
+
+test('the map of a district is news only when it has changed', () => {
+  const state = new CityState();
+  const [first, second] = [map('north', [[0, 0]]), map('north', [[0, 5]])];
+  expect(state.hear(delivered('map', first))).toMatchObject({ news: { map: first } });
+  expect(
+    state.hear(delivered('map', { ...first, atMs: NOW_MS + 1 } as typeof first)),
+  ).toBeUndefined();
+  expect(state.hear(delivered('map', second))).toMatchObject({ news: { map: second } });
+});

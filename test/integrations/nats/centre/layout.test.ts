@@ -1,0 +1,81 @@
+/** Where districts stand on the map of their city. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { frameOf, layoutOf } from '../../../../integrations/nats/centre/layout.ts';
+import type { DistrictMap } from '../../../../integrations/nats/messages.ts';
+import { map } from './told.ts';
+
+const square = (name: string, x: number, y: number) =>
+  map(name, [
+    [x, y],
+    [x + 1000, y + 1000],
+  ]);
+
+test('districts whose coordinates lie beside each other stay where they are', () => {
+  const maps = [square('north', 0, 1100), square('south', 0, 0)];
+  expect([...layoutOf(maps)]).toEqual([
+    ['north', [0, 0]],
+    ['south', [0, 0]],
+  ]);
+});
+
+test('districts that all begin at 0, 0 are laid out in rows, by the order of their names', () => {
+  const maps = ['d10', 'd2', 'd1'].map((name) => square(name, 0, 0));
+  const places = layoutOf(maps);
+  const [one, two] = [places.get('d1') ?? [0, 0], places.get('d2') ?? [0, 0]];
+  expect(two[0]).toBeGreaterThan(one[0] + 1000);
+  expect(two[1]).toBe(one[1]);
+  expect(places.get('d10')?.[1]).toBeLessThan(one[1] - 1000);
+});
+
+test('districts on different sides of the earth have no common point', () => {
+  const places = layoutOf([square('north', 0, 0), square('far', 5_000_000, 0)]);
+  expect(Math.abs(5_000_000 + (places.get('far')?.[0] ?? 0))).toBeLessThan(5_000);
+});
+
+test('a place that is given is kept, and the others do not cover it', () => {
+  const maps = ['a', 'b', 'c'].map((name) => square(name, 0, 0));
+  const places = layoutOf(maps, new Map([['b', [7, 9] as const]]));
+  expect(places.get('b')).toEqual([7, 9]);
+  expect(covering(maps, places)).toEqual([]);
+});
+
+/** The pairs of districts whose frames overlap. */
+const covering = (maps: readonly DistrictMap[], places: ReturnType<typeof layoutOf>): string[] => {
+  const frames = maps.map((one) => {
+    const [x, y] = places.get(one.district) ?? [0, 0];
+    const { left, low, right, high } = frameOf(one);
+    return { left: left + x, right: right + x, low: low + y, high: high + y, of: one.district };
+  });
+  const EDGE_M = 0.01;
+  return frames.flatMap((one, k) =>
+    frames
+      .slice(k + 1)
+      .filter(
+        (other) =>
+          one.left + EDGE_M < other.right &&
+          other.left + EDGE_M < one.right &&
+          one.low + EDGE_M < other.high &&
+          other.low + EDGE_M < one.high,
+      )
+      .map((other) => `${one.of} ${other.of}`),
+  );
+};
+
+test('whatever their sizes, districts that are laid out in rows do not overlap', () => {
+  const metres = fc.integer({ min: 0, max: 20_000 });
+  const sizes = fc.array(fc.tuple(metres, metres), { minLength: 2, maxLength: 40 });
+  fc.assert(
+    fc.property(sizes, (all) => {
+      // All have the point 0, 0, so none can stay.
+      const maps = all.map(([width, height], k) =>
+        map(`d${k}`, [
+          [-10, -10],
+          [10 + width, 10 + height],
+        ]),
+      );
+      expect(covering(maps, layoutOf(maps))).toEqual([]);
+    }),
+    { seed: 1, numRuns: 200 },
+  );
+});

@@ -1,0 +1,69 @@
+/** Messages of districts, for tests of the centre. */
+import {
+  bytesOf,
+  type CityEvent,
+  type DistrictMap,
+  type Summary,
+} from '../../../../integrations/nats/messages.ts';
+import { streamsOf, subjectsOf, tokenOf } from '../../../../integrations/nats/subjects.ts';
+
+export const NOW_MS = Date.UTC(2026, 11, 24, 12);
+
+export const told = (district: string, atMs = NOW_MS) => ({ district, gateway: 'g1', atMs });
+
+export const summary = (district: string, more: Partial<Summary> = {}): Summary => ({
+  ...told(district),
+  leader: 'n1',
+  term: 1,
+  commit: 1,
+  nodes: 2,
+  toldMs: 0,
+  present: 2,
+  intersections: 2,
+  unserved: [],
+  latched: [],
+  flashing: [],
+  dark: [],
+  preempted: [],
+  orders: 0,
+  alarms: [],
+  alarmCount: 0,
+  ...more,
+});
+
+export const event = (district: string, id: string, atMs = NOW_MS): CityEvent => ({
+  ...told(district, atMs),
+  id,
+  kind: 'agreed',
+  text: 'something was agreed',
+});
+
+/** Intersections at these points, in a row of streets. */
+export const map = (district: string, points: readonly [number, number][]): DistrictMap => ({
+  ...told(district),
+  intersections: points.map(([x, y], k) => ({ id: `x${k + 1}`, x, y })),
+  links: points.slice(1).map((_, k) => [k, k + 1]),
+});
+
+interface Way {
+  /** Whose subject it is on, if not that of the district that it is about. */
+  readonly on?: string;
+  /** It comes from the stream of this district, and not directly. */
+  readonly from?: string;
+  readonly nowMs?: number;
+}
+
+/** The summary, map or event as the centre gets it. */
+export const delivered = (
+  kind: 'summary' | 'map' | 'event',
+  message: { readonly district: string; readonly id?: string },
+  { on = message.district, from, nowMs = NOW_MS }: Way = {},
+) => {
+  const subjects = subjectsOf(tokenOf(on));
+  return {
+    subject: kind === 'event' ? subjects.event(message.id ?? '') : subjects[kind],
+    data: bytesOf(message),
+    ...(from !== undefined && { origin: streamsOf(from)[kind === 'event' ? 'past' : 'last'] }),
+    nowMs,
+  };
+};

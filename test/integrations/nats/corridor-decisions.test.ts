@@ -1,0 +1,227 @@
+/**
+ * When a district adopts the plan of a corridor, and when it does not: two gateways hear each other,
+ * and what they adopt is in force at once.
+ */
+import { describe, expect, test } from 'vitest';
+import { createActor } from 'xstate';
+import { corridorMachine } from '../../../integrations/nats/corridor/corridor.ts';
+import type {
+  CorridorMessage,
+  CorridorPlan,
+} from '../../../integrations/nats/corridor/corridor-messages.ts';
+import { ownPlan } from '../../../integrations/nats/corridor/district-plan.ts';
+import { releasedPlan } from '../../../machines/coordination/plan-selection.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { type DistrictOnStreet, streetOf } from './simulated-corridor.ts';
+
+const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
+const LOOK_MS = 10_000;
+const MINUTE_MS = 60_000;
+const clock = { minute: 480, days: { today: ['mon'], yesterday: ['sun'] } };
+
+/** A district without nodes: its log takes every plan. */
+const districtOf = (filed: DistrictOnStreet) => {
+  const members = filed.intersections.map((intersection) => ({
+    node: intersection.node ?? '',
+    store: 's',
+    links: [],
+    intersection,
+  }));
+  let state: State = { voters: [], members };
+  state = { ...state, plan: { ...ownPlan(filed, { state, ...clock }), id: 'own.t1.1' } };
+  const adopted: Plan[] = [];
+  const refused: string[] = [];
+  const told: CorridorMessage[] = [];
+  const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
+  const put = (plan: Plan) => {
+    state = { ...state, plan };
+  };
+  gateway.on('corridor.adopt', ({ plan }) => {
+    adopted.push(plan);
+    put(plan);
+  });
+  gateway.on('corridor.refuse', ({ problems }) => refused.push(...problems));
+  gateway.on('corridor.tell', ({ message }) => told.push(message));
+  gateway.start();
+  return {
+    filed,
+    gateway,
+    adopted,
+    refused,
+    told,
+    put,
+    plan: () => state.plan,
+    state: () => state,
+  };
+};
+
+type District = ReturnType<typeof districtOf>;
+
+const pairOf = (filed = streetOf(['east', 'west'])) => {
+  const districts = filed.map(districtOf) as [District, District];
+  const [east, west] = districts;
+  let atMs = BEGIN_MS;
+  const look = (district: District, aheadMs: number) => {
+    const now = { type: 'corridor.look', atMs, boundMs: 20, aheadMs, ...clock } as const;
+    district.gateway.send({ ...now, state: district.state() });
+  };
+  /** Lets time pass. Who is not among `there` neither acts nor hears. */
+  const pass = (minutes: number, { aheadMs = 5_000, there = districts as District[] } = {}) => {
+    for (const untilMs = atMs + minutes * MINUTE_MS; atMs < untilMs; atMs += LOOK_MS) {
+      for (const district of there) look(district, aheadMs);
+      const messages = there.flatMap(({ told }) => told.splice(0));
+      for (const message of messages) {
+        for (const { gateway } of there) gateway.send({ type: 'corridor.told', atMs, message });
+      }
+    }
+  };
+  /** Tells both districts a plan from elsewhere, changed from the one that they know. */
+  const tell = (change: (plan: CorridorPlan) => CorridorPlan) => {
+    const { plan } = east.gateway.getSnapshot().context;
+    if (!plan) throw new Error('no plan is known');
+    const part = { cycleS: 60, intersections: [], planned: [], links: [], borders: [] };
+    const message = { district: 'north', atMs, part, plan: change(plan) };
+    for (const { gateway } of districts) gateway.send({ type: 'corridor.told', atMs, message });
+  };
+  return { east, west, pass, tell, now: () => atMs };
+};
+
+const offsetsOf = (plan: Plan | undefined): number[] =>
+  plan?.intersections.map(({ offsetS }) => offsetS) ?? [];
+
+test('both districts adopt one cycle, and every split keeps its minimum', () => {
+  const { east, west, pass } = pairOf();
+  pass(4);
+  expect(east.adopted).toHaveLength(1);
+  expect(west.adopted.map(({ id }) => id)).toEqual(east.adopted.map(({ id }) => id));
+  expect(west.plan()?.cycleS).toBe(east.plan()?.cycleS);
+  for (const { filed, plan } of [east, west]) {
+    expect(checkPlan(plan() as Plan, filed.intersections)).toEqual([]);
+  }
+});
+
+test('districts may have the same names for intersections that no street over a border joins', () => {
+  const [east, west] = streetOf(['east', 'west']) as [DistrictOnStreet, DistrictOnStreet];
+  const [first] = east.intersections;
+  const last = west.intersections.at(-1);
+  const named = (id: string) => (id === last?.id ? (first?.id ?? '') : id);
+  const renamed = {
+    ...west,
+    intersections: west.intersections.map((one) => ({ ...one, id: named(one.id) })),
+    links: west.links.map((link) => ({ ...link, from: named(link.from), to: named(link.to) })),
+  };
+  const [asFiled, other] = [pairOf(), pairOf([east, renamed])];
+  asFiled.pass(4);
+  other.pass(4);
+  expect(other.west.adopted).toHaveLength(1);
+  expect(offsetsOf(other.west.plan()).sort()).toEqual(offsetsOf(asFiled.west.plan()).sort());
+});
+
+describe('the plan of a corridor', () => {
+  test('follows the cluster’s time when that drifts by more than is worth a correction', () => {
+    const { west, pass } = pairOf();
+    pass(4);
+    const [first] = west.adopted;
+    pass(1, { aheadMs: 5_150 });
+    expect(west.adopted).toHaveLength(1);
+    pass(1, { aheadMs: 5_300 });
+    const [, second] = west.adopted;
+    expect(second?.id).toBe(first?.id);
+    const laterS = second?.intersections.map(({ offsetS }, k) => {
+      const { cycleS, intersections } = first as Plan;
+      return (offsetS - (intersections[k]?.offsetS ?? 0) + cycleS) % cycleS;
+    });
+    for (const seconds of laterS ?? []) expect(seconds).toBeCloseTo(0.3, 6);
+  });
+
+  test('does not replace an operator’s, and comes back when that is given back', () => {
+    const { west, pass } = pairOf();
+    pass(4);
+    const operators = { ...(west.plan() as Plan), id: 'roadworks' };
+    west.put(operators);
+    pass(15);
+    expect(west.plan()).toBe(operators);
+    west.put(releasedPlan(operators));
+    pass(1);
+    expect(west.plan()?.id).toMatch(/^corridor:main\./);
+  });
+
+  test('is no longer renewed by a district that is left alone', () => {
+    const { east, pass } = pairOf();
+    pass(4);
+    pass(60, { there: [east] });
+    const last = east.adopted.at(-1);
+    // What the leader chooses then stays.
+    const own = { ...(last as Plan), id: 'own.t1.2' };
+    east.put(own);
+    pass(10, { there: [east] });
+    expect(east.plan()).toBe(own);
+  });
+
+  test.each([
+    ['a later one counts', 1, 0, true],
+    ['an earlier one does not', -1, 0, false],
+    ['one from tomorrow does not', 86_400, 0, false],
+    ['one for a whole day does not', 1, 86_400_000, false],
+  ])('%s', (_, laterS, longerMs, isTaken) => {
+    const { west, pass, tell } = pairOf();
+    pass(4);
+    const { number } = west.gateway.getSnapshot().context.plan as CorridorPlan;
+    tell((plan) => ({ ...plan, number: number + laterS, untilMs: plan.untilMs + longerMs }));
+    const known = west.gateway.getSnapshot().context.plan?.number;
+    expect(known).toBe(isTaken ? number + laterS : number);
+  });
+
+  test('is refused if a split is too short, and the district keeps what it has', () => {
+    const { west, pass, tell } = pairOf();
+    pass(4);
+    const before = west.plan();
+    tell((plan) => ({
+      ...plan,
+      number: plan.number + 1,
+      districts: plan.districts.map((one) => ({
+        ...one,
+        intersections: one.intersections.map(({ splits: [first, second], ...rest }) => ({
+          ...rest,
+          splits: [
+            { stage: first?.stage ?? '', splitS: 1 },
+            { stage: second?.stage ?? '', splitS: plan.cycleS - 1 },
+          ],
+        })),
+      })),
+    }));
+    pass(1);
+    expect(west.refused[0]).toContain('less than minimum green');
+    expect(west.plan()).toBe(before);
+  });
+});
+
+test('an intersection beside the corridor keeps its offset against the one on it', () => {
+  const [east, west] = streetOf(['east', 'west']) as [DistrictOnStreet, DistrictOnStreet];
+  const [first] = west.intersections;
+  const { borders, links } = west;
+  if (!first) throw new Error('no intersection');
+  const beside = { ...first, id: 'beside', node: 'beside', position: [2500, 400] as const };
+  const side = { from: 'beside', to: first.id, lengthM: 400, speedMps: 14 };
+  const withSide = {
+    ...west,
+    intersections: [
+      ...west.intersections,
+      { ...beside, position: [2500, 400] as [number, number] },
+    ],
+    links: [...links, { ...side, toGroups: ['NS'] }, { ...side, from: first.id, to: 'beside' }],
+    borders,
+  };
+  const pair = pairOf([east, withSide]);
+  const betweenS = () => {
+    const { cycleS, intersections } = pair.west.plan() as Plan;
+    const offsetAt = (id: string) => intersections.find((one) => one.id === id)?.offsetS ?? 0;
+    return (offsetAt('beside') - offsetAt(first.id) + cycleS) % cycleS;
+  };
+  const before = betweenS();
+  pair.pass(4);
+  expect(pair.west.adopted).toHaveLength(1);
+  expect(betweenS()).toBeCloseTo(before, 1);
+});

@@ -1,0 +1,65 @@
+/** Green waves over the borders of districts, with real nodes and lamp drivers in virtual time. */
+import { expect, test } from 'vitest';
+import { measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
+import { PLACES, SimulatedStreet } from './simulated-corridor.ts';
+
+/** The least part of the band of one district. */
+const SHARE = 0.95;
+
+/** The widths of the bands that the lamps showed along the street, or along these districts. */
+const bandsOf = (street: SimulatedStreet, districts?: readonly string[]) => {
+  const seen = street.seen(districts);
+  const { out, back } = measured(
+    seen,
+    seen.lights.map(() => 0),
+  );
+  return { out, back, bothS: out + back, count: seen.lights.length };
+};
+
+test('twelve intersections in three districts have at least 95 % of the two-way band of one district', async () => {
+  const whole = new SimulatedStreet(['whole']);
+  await whole.run(3);
+  const best = bandsOf(whole);
+  const cut = new SimulatedStreet(['east', 'middle', 'west']);
+  // Each begins with a plan of its own.
+  await cut.run(1);
+  const before = bandsOf(cut);
+  await cut.run(4);
+  const after = bandsOf(cut);
+  expect([best.count, after.count]).toEqual([PLACES.length, PLACES.length]);
+  expect(Math.min(best.out, best.back)).toBeGreaterThan(15);
+  expect(before.bothS).toBeLessThan(SHARE * best.bothS);
+  expect(after.bothS).toBeGreaterThanOrEqual(SHARE * best.bothS);
+  expect(Math.min(after.out, after.back)).toBeGreaterThanOrEqual(SHARE * best.out);
+  expect(cut.refused).toEqual([]);
+});
+
+test('when the district that proposes is killed, the others keep their band, and the next one renews the plan', async () => {
+  const others = ['middle', 'west'];
+  const street = new SimulatedStreet(['east', ...others]);
+  await street.run(5);
+  const before = bandsOf(street, others);
+  const first = street.planOf('west')?.id;
+  expect(street.adopted).toHaveLength(3);
+  street.kill('east');
+  await street.run(8);
+  const after = bandsOf(street, others);
+  expect(before.count).toBe(8);
+  expect(Math.min(after.out, after.back)).toBeGreaterThanOrEqual(
+    SHARE * Math.min(before.out, before.back),
+  );
+  expect(street.adopted.slice(3).map((one) => one.split(' ')[0])).toEqual(others);
+  expect(street.planOf('west')?.id).not.toBe(first);
+  expect(street.planOf('west')?.id).toBe(street.planOf('middle')?.id);
+  street.restart('east');
+  await street.run(2);
+  expect(bandsOf(street).count).toBe(PLACES.length);
+  expect(Math.min(bandsOf(street).out, bandsOf(street).back)).toBeGreaterThan(15);
+});
+
+test('without a time of day that is known well enough, each district keeps its own plan', async () => {
+  const street = new SimulatedStreet(['east', 'middle', 'west'], { boundMs: 300 });
+  await street.run(4);
+  expect(street.adopted).toEqual([]);
+  expect(street.planOf('west')?.id).toMatch(/^t1\.1$/);
+});

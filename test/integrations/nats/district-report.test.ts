@@ -1,0 +1,128 @@
+/** What a district tells its city, from what an observer knows. */
+import { expect, test } from 'vitest';
+import {
+  eventOfEntry,
+  eventsOfAlarms,
+  type Known,
+  mapOf,
+  newsOf,
+  summaryOf,
+} from '../../../integrations/nats/district-report.ts';
+import { bytesOf, checks, read } from '../../../integrations/nats/messages.ts';
+import { streamsOf, subjectsOf, tokenOf } from '../../../integrations/nats/subjects.ts';
+import type { DistrictAlarm } from '../../../protocol/alarms.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { withDefaults } from '../../../protocol/district/whole-district.ts';
+import { crossroads } from '../../e2e/crossroads.ts';
+
+const district = withDefaults(crossroads(3, 5007));
+const teller = { district: district.name, gateway: 'g1', atMs: 1_000 };
+const members = district.intersections.map((intersection) => ({
+  node: intersection.node ?? '',
+  store: 's',
+  intersection,
+  links: [],
+}));
+const known = (state: Partial<State> = {}, more: Partial<Known> = {}): Known => ({
+  state: { voters: [], members, ...state },
+  view: ['n1', 'n2', 'n3'],
+  leader: 'n1',
+  term: 2,
+  commit: 17,
+  alarms: [],
+  toldMs: 1_000,
+  ...more,
+});
+const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs: 500 };
+
+test('a summary names the intersections that do not work as planned, and no others', () => {
+  const all = summaryOf(teller, known());
+  expect(all).toMatchObject({ leader: 'n1', nodes: 3, present: 3, intersections: 3, orders: 0 });
+  const nowhere = { unserved: [], latched: [], flashing: [], dark: [], preempted: [] };
+  expect(all).toMatchObject(nowhere);
+  const state: Partial<State> = {
+    orders: [
+      { intersection: 'x1', order: 'flash' },
+      { intersection: 'x3', order: 'dark', untilMs: 9_000 },
+    ],
+    preemptions: [{ id: 'p', intersection: 'x2', group: 'NS', forS: 60 }],
+  };
+  const view = ['n1', 'n2'];
+  const some = summaryOf(teller, known(state, { view, leader: null, alarms: [latched] }));
+  expect(some).toMatchObject({
+    present: 2,
+    orders: 2,
+    alarmCount: 1,
+    alarms: [latched],
+    unserved: ['x3'],
+    latched: ['x2'],
+    flashing: ['x1'],
+    dark: ['x3'],
+    preempted: ['x2'],
+  });
+  expect(some).not.toHaveProperty('leader');
+  for (const one of [all, some]) expect(read(bytesOf(one), checks.summary)).toEqual(one);
+});
+
+test('only what people look for is news', () => {
+  const at = (atMs: number, commit: number, leader = 'n1') =>
+    newsOf(summaryOf({ ...teller, atMs }, known({}, { commit, leader })));
+  expect(at(1_000, 17)).toBe(at(2_000, 18));
+  expect(at(1_000, 17)).not.toBe(at(1_000, 17, 'n2'));
+});
+
+test('a map has the places and the streets between them', () => {
+  const map = mapOf(teller, district);
+  expect(map.intersections[1]).toEqual({ id: 'x2', x: 600, y: 0 });
+  expect(map.links).toEqual([
+    [0, 1],
+    [1, 0],
+    [1, 2],
+    [2, 1],
+  ]);
+  expect(read(bytesOf(map), checks.map)).toEqual(map);
+});
+
+test('an entry of the log has the same id for every gateway, and a new group new ones', () => {
+  const of = (gateway: string, group: string) =>
+    eventOfEntry(
+      { ...teller, gateway },
+      { group, index: 7, command: { kind: 'term.open', leader: 'n3' } },
+    );
+  expect(of('g1', 'a')).toMatchObject({ kind: 'led', node: 'n3' });
+  expect(of('g1', 'a')?.id).toBe(of('g2', 'a')?.id);
+  expect(of('g1', 'a')?.id).not.toBe(of('g1', 'b')?.id);
+  const command = { kind: 'right.enter', node: 'n1', incarnation: 1 } as const;
+  expect(eventOfEntry(teller, { group: 'a', index: 8, command })).toBeUndefined();
+});
+
+test('an alarm is told when it is raised and when it ends, and again if it comes again', () => {
+  const raised = eventsOfAlarms(teller, [], [latched]);
+  expect(raised).toMatchObject([
+    { kind: 'raised', node: 'n2', text: 'x2 flashes red after a fault' },
+  ]);
+  expect(eventsOfAlarms(teller, [latched], [{ ...latched, by: 'somebody' }])).toEqual([]);
+  const again = { ...latched, sinceMs: 800 };
+  const ids = [
+    ...raised,
+    ...eventsOfAlarms(teller, [latched], []),
+    ...eventsOfAlarms(teller, [], [again]),
+  ].map(({ id }) => id);
+  expect(new Set(ids).size).toBe(3);
+});
+
+test('names with dots, stars and other letters are one token of a subject, and differ', () => {
+  const names = ['old.town', 'old=2etown', 'old_town', '*', '>', 'Süd', 'a b'];
+  const tokens = names.map(tokenOf);
+  for (const token of tokens) expect(token).toMatch(/^[A-Za-z0-9_=-]+$/);
+  expect(new Set(tokens).size).toBe(names.length);
+  expect(subjectsOf(tokenOf('old.town')).event('x 1')).toBe('greenwave.old=2etown.event.x=201');
+  expect(streamsOf('old.town').past).toBe('greenwave-old=2etown');
+});
+
+test('what is no message is nothing', () => {
+  const encode = (text: string) => new TextEncoder().encode(text);
+  for (const text of ['', '{', 'null', '{"district":"x"}', '\u0000']) {
+    expect(read(encode(text), checks.summary)).toBeUndefined();
+  }
+});

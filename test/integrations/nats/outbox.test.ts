@@ -1,0 +1,112 @@
+/** Events reach the server once and in their order, whatever the server does. */
+import { describe, expect, test } from 'vitest';
+import { type Engine, Gateway } from '../../../integrations/nats/gateway.ts';
+import type { CityEvent, DistrictMap, Summary } from '../../../integrations/nats/messages.ts';
+import { WAITING_MAX } from '../../../integrations/nats/outbox.ts';
+import { withDefaults } from '../../../protocol/district/whole-district.ts';
+import { random } from '../../../simulation/district/random.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
+import { crossroads } from '../../e2e/crossroads.ts';
+
+const district = withDefaults(crossroads(2, 5007));
+const HOUR_MS = 3_600_000;
+
+/** A server that two gateways share. It loses words and answers, and is away at times. */
+class PlayedEngine implements Engine {
+  readonly kept: CityEvent[] = [];
+  readonly #ids = new Set<string>();
+  summary: Summary | null = null;
+  isAway = false;
+  readonly #clock: VirtualClock;
+  readonly #chance: () => number;
+
+  constructor(clock: VirtualClock, seed: number) {
+    this.#clock = clock;
+    this.#chance = random(seed, 'engine').next;
+  }
+
+  keep = (event: CityEvent, done: (isKept: boolean) => void): void => {
+    const isHeard = !this.isAway && this.#chance() > 0.2;
+    if (isHeard && !this.#ids.has(event.id)) this.kept.push(event);
+    if (isHeard) this.#ids.add(event.id);
+    const isAnswered = isHeard && this.#chance() > 0.2;
+    this.#clock.setTimeout(() => done(isAnswered), 1 + this.#chance() * 5_000);
+  };
+  replace = (message: Summary | DistrictMap): void => {
+    if (!this.isAway && 'term' in message) this.summary = message;
+  };
+  lastSummary: Engine['lastSummary'] = (done) => done(this.summary);
+}
+
+const open = (engine: Engine, clock: VirtualClock, gateway: string) => {
+  const timers = { setTimeout: clock.setTimeout, clearTimeout: clock.clearTimeout };
+  const one = new Gateway({
+    district,
+    engine,
+    gateway,
+    clock: { ...timers, wall: clock.now },
+  });
+  one.record({ type: 'genesis.formed', group: 'g', at: 0 } as never);
+  one.open(() => ({ state: { voters: [], members: [] }, term: 1, commit: 1 }));
+  return one;
+};
+const commit = (gateway: Gateway, index: number) =>
+  gateway.record({
+    type: 'replica.committed',
+    index,
+    term: 1,
+    at: 0,
+    command: { kind: 'preempt.clear', id: `p${index}` },
+  } as never);
+
+describe('a gateway and its server', () => {
+  test.each([1, 2, 3, 4, 5])('seed %i: every event is kept once, by two gateways', (seed) => {
+    const clock = new VirtualClock(1_000);
+    const engine = new PlayedEngine(clock, seed);
+    const both = [open(engine, clock, 'one'), open(engine, clock, 'two')];
+    const { next } = random(seed, 'outages');
+    for (let index = 1; index <= 200; index += 1) {
+      engine.isAway = next() < 0.3;
+      for (const one of both) commit(one, index);
+      clock.run(clock.now() + next() * 10_000);
+    }
+    engine.isAway = false;
+    clock.run(clock.now() + HOUR_MS);
+    const ids = engine.kept.map(({ id }) => id);
+    expect(ids).toHaveLength(200);
+    expect(new Set(ids).size).toBe(200);
+  });
+
+  test('a server that was away for too long is told how much it missed', () => {
+    const clock = new VirtualClock(1_000);
+    const engine = new PlayedEngine(clock, 1);
+    engine.isAway = true;
+    const gateway = open(engine, clock, 'one');
+    for (let index = 1; index <= WAITING_MAX + 1; index += 1) commit(gateway, index);
+    clock.run(clock.now() + 60_000);
+    engine.isAway = false;
+    clock.run(clock.now() + 4 * HOUR_MS);
+    const lost = engine.kept.filter(({ kind }) => kind === 'unwatched');
+    expect(lost.map(({ text }) => text)).toEqual(['200 events were lost']);
+    expect(engine.kept[0]?.text).toBe('preemption p201 is over');
+    expect(engine.kept).toHaveLength(WAITING_MAX - 200 + 2);
+  });
+
+  test('a gateway that begins says for how long nobody watched', () => {
+    const clock = new VirtualClock(1_000);
+    const engine = new PlayedEngine(clock, 1);
+    const first = open(engine, clock, 'one');
+    clock.run(60_500);
+    first.close();
+    clock.run(60_500 + 20_000);
+    open(engine, clock, 'soon').close();
+    clock.run(HOUR_MS);
+    open(engine, clock, 'late');
+    clock.run(2 * HOUR_MS);
+    expect(engine.kept).toMatchObject([
+      { kind: 'unwatched', text: 'no gateway watched the district', atMs: HOUR_MS },
+    ]);
+    const gapMs = HOUR_MS - (engine.kept[0]?.sinceMs ?? 0);
+    expect(gapMs).toBeGreaterThan(HOUR_MS - 81_500);
+  });
+});

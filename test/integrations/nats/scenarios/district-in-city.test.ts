@@ -1,0 +1,34 @@
+/**
+ * Districts with gateways to their city: the centre has every event once, gaps are named, and lamps
+ * show the same as without.
+ */
+import { expect, test } from 'vitest';
+import { simulateDistrictInCity } from '../../../../integrations/nats/scenarios/district-in-city.ts';
+import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+
+const MINUTE_MS = 60_000;
+
+const SEED = 'seed %i: nodes, gateways and servers fail, and the centre has every event once';
+const run = async (seed: number) => {
+  const heavy = { seed, nodes: 3, durationMs: 8 * MINUTE_MS, faults: 'heavy' as const };
+  const { problems, violations, ...counts } = await simulateDistrictInCity(heavy);
+  expect({ problems, violations }).toEqual({ problems: [], violations: [] });
+  expect(counts.events).toBeGreaterThan(10);
+  expect(counts.outages).toBeGreaterThan(0);
+  expect(counts.gatewayStarts).toBeGreaterThan(2);
+};
+test.each([1])(SEED, { timeout: 60_000 }, run);
+test.each([2, 3, 4, 5, 6, 7, 8, 9])(SEED, { tags: 'long', timeout: 60_000 }, run);
+
+test('lamps show the same, whether the district belongs to a city or not', async () => {
+  const lampsOf = async (isInCity: boolean) => {
+    const lamps: JournalLine[] = [];
+    const journal = (line: JournalLine) => void (line.kind === 'lamps' && lamps.push(line));
+    const options = { seed: 11, nodes: 3, durationMs: 2 * MINUTE_MS, faults: 'light' as const };
+    await simulateDistrictInCity({ ...options, isInCity, journal });
+    return lamps;
+  };
+  const inCity = await lampsOf(true);
+  expect(inCity.length).toBeGreaterThan(50);
+  expect(await lampsOf(false)).toEqual(inCity);
+}, 60_000);

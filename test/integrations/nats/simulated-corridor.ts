@@ -1,0 +1,260 @@
+/**
+ * Districts of one street in virtual time: each has its own nodes, network and log, and beside it a
+ * gateway with a time of day of its own. The gateways meet on a simulated message bus.
+ */
+import { type Actor, createActor } from 'xstate';
+import { corridorMachine } from '../../../integrations/nats/corridor/corridor.ts';
+import { corridorCheck } from '../../../integrations/nats/corridor/corridor-messages.ts';
+import { bytesOf, read } from '../../../integrations/nats/messages.ts';
+import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { LampsSeen } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';
+import { discoveryDefault, lan, type Timing } from '../../../protocol/district/timing.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { type City, createCity } from '../../../simulation/district/city.ts';
+import { crossroads } from '../../../simulation/district/town.ts';
+import type { Lit, Street } from '../../machines/coordination/exhaustive-bandwidth.ts';
+
+const SPEED_MPS = 14;
+const LOOK_MS = 10_000;
+/** The time of day when the simulation begins. */
+const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
+
+/** Where the intersections of the street are, and how long its own green is at each. */
+export const PLACES = [
+  ...[0, 410, 800, 1250, 1640, 2080].map((atM, k) => ({ atM, greenS: 24 + (k % 3) })),
+  ...[2500, 2890, 3330, 3720, 4150, 4560].map((atM, k) => ({ atM, greenS: 25 + (k % 2) })),
+] as const;
+
+/** The nodes talk less often than usual, which takes less time: nothing here depends on it. */
+const calm = (): Timing => ({
+  ...lan(),
+  beatMs: 1_600,
+  heartbeatTimeoutMs: 15_000,
+  electionTimeoutMs: 25_000,
+  leaderSilenceMs: 6_000,
+  leaseMs: 5_000,
+  announceMs: 25_000,
+  timeSyncMs: 10_000,
+  rightHorizonMs: 130_000,
+  clockDriftPpmMax: 200,
+});
+
+const nameOf = (place: number) => `x${String(place + 1).padStart(2, '0')}`;
+
+/** A crossroads of the street, which runs from west to east, with longer greens. */
+const intersectionAt = (place: number): Intersection => {
+  const { atM, greenS } = PLACES[place] ?? { atM: 0, greenS: 0 };
+  const plain = crossroads(nameOf(place).slice(1), place, PLACES.length);
+  return {
+    ...plain,
+    position: [atM, 0],
+    groups: plain.groups.map((group) => ({ ...group, maxGreenS: 60 })),
+    programs: [
+      {
+        id: '0',
+        offsetS: 0,
+        steps: [
+          { stage: 'ns', greenS: 22 + (place % 4) },
+          { stage: 'ew', greenS },
+        ],
+      },
+    ],
+  };
+};
+
+const linksAfter = (place: number): Link[] => {
+  const [here, next] = [nameOf(place), nameOf(place + 1)];
+  const lengthM = (PLACES[place + 1]?.atM ?? 0) - (PLACES[place]?.atM ?? 0);
+  const street = { lengthM, speedMps: SPEED_MPS, fromGroups: ['EW'], toGroups: ['EW'] };
+  return [
+    { from: here, to: next, ...street },
+    { from: next, to: here, ...street },
+  ];
+};
+
+export interface DistrictOnStreet extends District {
+  readonly borders: readonly Border[];
+}
+
+/** The street, cut into districts of so many intersections each. */
+export const streetOf = (names: readonly string[]): DistrictOnStreet[] => {
+  const size = PLACES.length / names.length;
+  return names.map((name, k) => {
+    const [from, until] = [k * size, (k + 1) * size];
+    const places = Array.from({ length: size }, (_, j) => from + j);
+    const borderTo = (district: string | undefined, place: number): Border[] =>
+      district === undefined ? [] : linksAfter(place).map((link) => ({ ...link, district }));
+    return {
+      name,
+      expect: size,
+      plans: [],
+      timing: calm(),
+      discovery: discoveryDefault,
+      intersections: places.map(intersectionAt),
+      links: places.slice(1).flatMap((place) => linksAfter(place - 1)),
+      borders: [...borderTo(names[k - 1], from - 1), ...borderTo(names[k + 1], until - 1)],
+    };
+  });
+};
+
+interface Member {
+  readonly filed: DistrictOnStreet;
+  readonly city: City;
+  readonly gateway: Actor<typeof corridorMachine>;
+  /** By how much the gateway’s time of day is wrong, and what it knows of that. */
+  readonly wrongMs: number;
+  boundMs: number | null;
+  isGone: boolean;
+}
+
+interface Green {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export class SimulatedStreet {
+  readonly members: readonly Member[];
+  /** The greens of the street at each intersection, in virtual time. */
+  readonly #greens = new Map<string, Green[]>();
+  #nowMs = 0;
+  readonly #messages: Uint8Array[] = [];
+  /** How often plans of the corridor were given to the log of a district. */
+  readonly adopted: string[] = [];
+  readonly refused: string[] = [];
+
+  constructor(names: readonly string[], { seed = 1, boundMs = 50 } = {}) {
+    this.members = streetOf(names).map((filed, k) => {
+      const city = createCity({
+        seed: seed + k,
+        district: filed,
+        shown: (seen) => this.#see(seen),
+        clocks: { offsetMsMax: 1e6, driftPpmMax: 50 },
+      });
+      const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
+      const member: Member = {
+        filed,
+        city,
+        gateway,
+        boundMs,
+        isGone: false,
+        wrongMs: k % 2 === 0 ? boundMs : -boundMs,
+      };
+      gateway.on('corridor.tell', ({ message }) => this.#messages.push(bytesOf(message)));
+      gateway.on('corridor.refuse', ({ problems }) => this.refused.push(...problems));
+      gateway.on('corridor.adopt', ({ plan }) => {
+        this.adopted.push(`${filed.name} ${plan.id}`);
+        const [node] = city.running();
+        if (node !== undefined) city.place(node).propose({ kind: 'plan.adopt', plan });
+      });
+      gateway.start();
+      city.start();
+      return member;
+    });
+  }
+
+  member(name: string): Member {
+    const found = this.members.find(({ filed }) => filed.name === name);
+    if (!found) throw new Error(`no district ${name}`);
+    return found;
+  }
+
+  planOf(name: string) {
+    return this.#replicaOf(this.member(name))?.state.plan;
+  }
+
+  /** Ends all nodes of a district at once, and its gateway. */
+  kill(name: string): void {
+    const member = this.member(name);
+    for (const node of member.city.running()) member.city.kill(node, { silent: true });
+    member.isGone = true;
+  }
+
+  /** Starts them again on their disks. */
+  restart(name: string): void {
+    const member = this.member(name);
+    member.city.start();
+    member.isGone = false;
+  }
+
+  async run(minutes: number): Promise<void> {
+    const untilMs = this.#nowMs + minutes * 60_000;
+    while (this.#nowMs < untilMs) {
+      this.#nowMs += LOOK_MS;
+      for (const { city } of this.members) {
+        await city.run(this.#nowMs);
+        if (city.violations.length > 0) throw new Error(JSON.stringify(city.violations));
+      }
+      for (const member of this.members) if (!member.isGone) this.#look(member);
+      this.#deliver();
+    }
+  }
+
+  /** The street as its lamps showed it last. */
+  seen(names: readonly string[] = this.members.map(({ filed }) => filed.name)): Street {
+    const cycleS = this.planOf(names[0] ?? '')?.cycleS ?? Number.NaN;
+    const places = names.flatMap((name) => this.member(name).filed.intersections);
+    const firstM = places[0]?.position[0] ?? 0;
+    return {
+      cycleS,
+      lights: places.map(({ id, position: [atM] }) => {
+        const isOver = ({ untilMs }: Green) => Number.isFinite(untilMs);
+        const last = this.#greens.get(id)?.findLast(isOver);
+        const { fromMs, untilMs } = last ?? { fromMs: 0, untilMs: 0 };
+        const green: Lit = [(fromMs / 1000) % cycleS, (untilMs - fromMs) / 1000];
+        const travelS = (atM - firstM) / SPEED_MPS;
+        return { out: green, outS: travelS, back: green, backS: travelS };
+      }),
+    };
+  }
+
+  #replicaOf({ city }: Member): Replica | undefined {
+    const [node] = city.running();
+    return node === undefined
+      ? undefined
+      : (city.place(node).stateOf('replica')?.context as Replica | undefined);
+  }
+
+  #look(member: Member): void {
+    const { city, gateway, wrongMs, boundMs } = member;
+    const [node = ''] = city.running();
+    const state = this.#replicaOf(member)?.state;
+    const timekeeper = city.place(node).stateOf('timekeeper')?.context as
+      | { readonly estimates: readonly { readonly offsetMs: number }[] }
+      | undefined;
+    const offsetMs = timekeeper?.estimates.at(-1)?.offsetMs;
+    const atMs = BEGIN_MS + this.#nowMs + wrongMs;
+    const clusterMs = offsetMs === undefined ? null : city.place(node).clock.now() + offsetMs;
+    if (!state) return;
+    gateway.send({
+      type: 'corridor.look',
+      atMs,
+      boundMs,
+      state,
+      aheadMs: clusterMs === null ? null : clusterMs - atMs,
+      minute: Math.floor(atMs / 60_000) % 1440,
+      days: { today: ['mon'], yesterday: ['sun'] },
+    });
+  }
+
+  #deliver(): void {
+    for (const bytes of this.#messages.splice(0)) {
+      const message = read(bytes, corridorCheck);
+      if (!message) throw new Error('a message that no district accepts');
+      for (const { gateway, wrongMs, isGone } of this.members) {
+        const atMs = BEGIN_MS + this.#nowMs + wrongMs;
+        if (!isGone) gateway.send({ type: 'corridor.told', atMs, message });
+      }
+    }
+  }
+
+  #see({ t, intersection, lamps }: LampsSeen): void {
+    const greens = this.#greens.get(intersection) ?? [];
+    this.#greens.set(intersection, greens);
+    const last = greens.at(-1);
+    const isGreen = lamps['EW'] === 'green';
+    const isOpen = last?.untilMs === Number.POSITIVE_INFINITY;
+    if (isGreen && !isOpen) greens.push({ fromMs: t, untilMs: Number.POSITIVE_INFINITY });
+    if (!isGreen && last && isOpen) greens[greens.length - 1] = { ...last, untilMs: t };
+  }
+}

@@ -1,0 +1,115 @@
+/** Proves that a city is cut into districts that stand alone, along its weakest streets. */
+import { describe, expect, test } from 'vitest';
+import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
+import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import type { DistrictFile } from '../../../../protocol/district/district.ts';
+import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { installed } from '../../../../runtime/files/installation.ts';
+import { town } from '../../../../simulation/district/town.ts';
+
+const fileOf = (district: unknown): DistrictFile => JSON.parse(JSON.stringify(district));
+
+const idsIn = ({ intersections }: Pick<DistrictFile, 'intersections'>) =>
+  intersections.map(({ id }) => id);
+
+const city = fileOf({
+  ...town(150),
+  plans: [
+    {
+      id: 'night',
+      cycleS: 40,
+      intersections: town(150).intersections.map(({ id }) => ({
+        id,
+        offsetS: 0,
+        splits: [
+          { stage: 'ns', splitS: 20 },
+          { stage: 'ew', splitS: 20 },
+        ],
+      })),
+    },
+  ],
+});
+const { districts } = splitCity(city, 40);
+
+describe('districts of a town of 150 intersections, at most 40 each', () => {
+  test('have every intersection once, and about as many each', () => {
+    expect(districts.flatMap(idsIn).sort()).toEqual(idsIn(city).sort());
+    const sizes = districts.map(({ intersections }) => intersections.length);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(40);
+    expect(Math.min(...sizes)).toBeGreaterThanOrEqual(25);
+  });
+
+  test('stand alone: each passes its check, with its part of the plan', () => {
+    for (const district of districts) {
+      expect(checkDistrict(district)).not.toHaveProperty('problems');
+      expect(district.expect).toBe(district.intersections.length);
+      expect(district.plans?.map((plan) => idsIn(plan as never))).toEqual([idsIn(district)]);
+    }
+  });
+
+  test('are kept apart by their names, addresses and numbers', () => {
+    const different = (values: readonly unknown[]) => new Set(values).size === values.length;
+    expect(different(districts.map(({ name }) => name))).toBe(true);
+    expect(different(districts.map(({ discovery }) => discovery?.address))).toBe(true);
+    const numbers = districts.flatMap(({ intersections }) =>
+      intersections.map((one) => one.number),
+    );
+    expect(numbers.sort((a = 0, b = 0) => a - b)).toEqual(idsIn(city).map((_, k) => k + 1));
+  });
+
+  test('name each street that leads over a border on both sides', () => {
+    const owners = new Map(districts.flatMap((one) => idsIn(one).map((id) => [id, one.name])));
+    const links = districts.flatMap((one) => one.links ?? []);
+    const borders = districts.flatMap(({ name, borders = [] }) =>
+      borders.map((border) => ({ ...border, here: name })),
+    );
+    expect(links.length + borders.length / 2).toBe(city.links?.length);
+    expect(borders.length).toBeGreaterThan(0);
+    for (const { from, to, here, district } of borders) {
+      expect([owners.get(from), owners.get(to)].sort()).toEqual([here, district].sort());
+    }
+  });
+
+  test('are the same each time', () => {
+    expect(splitCity(fileOf(city), 40).districts).toEqual(districts);
+  });
+});
+
+test('a town on both sides of a river is cut at the bridges, wherever these are', () => {
+  const whole = fileOf(town(100));
+  // The grid is ten wide: the river runs behind the fourth column.
+  const column = (id: string) => (Number(id.slice(1)) - 1) % 10;
+  const isWest = (id: string) => column(id) < 4;
+  const links = (whole.links ?? []).filter(
+    ({ from, to }) => isWest(from) === isWest(to) || from === 'x034' || to === 'x034',
+  );
+  const halves = splitCity({ ...whole, links }, 65).districts;
+  expect(halves).toHaveLength(2);
+  for (const half of halves) expect(new Set(idsIn(half).map(isWest)).size).toBe(1);
+  expect(halves.map(({ borders }) => borders?.length)).toEqual([2, 2]);
+});
+
+test('a corridor of wide streets stays whole where narrow ones can be cut', () => {
+  const whole = fileOf(town(40));
+  // Seven wide; wide streets run from west to east.
+  const row = (id: string) => Math.floor((Number(id.slice(1)) - 1) / 7);
+  const links = (whole.links ?? []).map((link) => ({
+    ...link,
+    lanes: row(link.from) === row(link.to) ? 4 : 1,
+  }));
+  for (const { borders = [] } of splitCity({ ...whole, links }, 25).districts) {
+    expect(borders.length).toBeGreaterThan(0);
+    expect(borders.filter(({ lanes }) => lanes === 4)).toEqual([]);
+  }
+});
+
+test('an intersection that several nodes share is never cut, and all its nodes are expected', () => {
+  const shared = fileOf(readDistrict(installed('districts/shared.json')));
+  const parts = splitCity(shared, 1).districts;
+  expect(parts).toHaveLength(shared.intersections.length);
+  for (const part of parts) {
+    expect(checkDistrict(part)).not.toHaveProperty('problems');
+    const [{ node, nodes = {} } = {}] = part.intersections;
+    expect(part.expect).toBe(node ? 1 : new Set(Object.values(nodes)).size);
+  }
+});

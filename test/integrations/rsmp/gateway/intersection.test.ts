@@ -1,0 +1,140 @@
+/** What the gateway for RSMP makes of lamps, sensors, numbers and plans. */
+import { expect, test } from 'vitest';
+import {
+  dayTables,
+  sharedTables,
+  weekTable,
+  withDayTables,
+  withWeekTable,
+} from '../../../../integrations/rsmp/exchange-list/time-tables.ts';
+import { readBits } from '../../../../integrations/rsmp/gateway/bit-blocks.ts';
+import { detectorLogics } from '../../../../integrations/rsmp/gateway/detectors.ts';
+import { LampPosition } from '../../../../integrations/rsmp/gateway/lamp-position.ts';
+import { PriorityRequests } from '../../../../integrations/rsmp/gateway/priority-requests.ts';
+import { assertDistinct, siteNames } from '../../../../integrations/rsmp/gateway/site-names.ts';
+import { weekOf } from '../../../../integrations/rsmp/gateway/time-plans.ts';
+import { TrafficCounts } from '../../../../integrations/rsmp/gateway/traffic-counts.ts';
+import { numbersOf } from '../../../../protocol/district/numbers.ts';
+import { crossroads } from '../../../e2e/crossroads.ts';
+
+test('blocks of bits name numbers from the first one on', () => {
+  expect(readBits('3,4134,65;12,1,4')).toEqual({ set: [4, 5, 8, 15, 12], unset: [3, 9, 14] });
+  expect(readBits('5,11')).toEqual({ set: [5, 6, 8], unset: [] });
+  expect(() => readBits('five')).toThrow(/"five" is not like/);
+});
+
+test('ids are found again, and those of other sites are not', () => {
+  const named = { district: 'town', intersection: 'a1', number: 12 };
+  const parts = { groups: new Set([1, 2]), detectors: new Set([1]) };
+  const names = siteNames('KK+AG{number}=001', named, parts);
+  expect(names.site).toBe('KK+AG0012=001TC000');
+  expect(names.componentOf('KK+AG0012=001SG002')).toEqual({ kind: 'group', number: 2 });
+  for (const strange of ['KK+AG0012=001SG003', 'KK+AG0013=001TC000', 'SG001', '']) {
+    expect(names.componentOf(strange)).toBeUndefined();
+  }
+  const numbers = numbersOf(crossroads(2, 1));
+  expect(() => assertDistinct('KK=001', 'town', numbers)).toThrow(/several intersections one id/);
+});
+
+test('flashing is ordered as long as the order stands, and until the lamps have left it', () => {
+  const lamps = new LampPosition();
+  const show = (NS: 'green' | 'red' | 'flashingAmber', EW: 'red' | 'dark', atMs: number) =>
+    lamps.show({ NS, EW }, atMs);
+  expect(lamps.position(undefined, 0)).toBeUndefined();
+  show('green', 'red', 0);
+  expect(lamps.position(undefined, 0)).toBe('control');
+  expect(lamps.position('flash', 1_000)).toBe('control');
+  show('flashingAmber', 'dark', 10_000);
+  expect(lamps.position('flash', 10_000)).toBe('flash');
+  expect(lamps.position(undefined, 20_000)).toBe('startup');
+  show('red', 'red', 21_000);
+  expect(lamps.position(undefined, 21_000)).toBe('startup');
+  show('green', 'red', 25_000);
+  expect(lamps.position(undefined, 25_000)).toBe('control');
+  show('flashingAmber', 'dark', 200_000);
+  expect(lamps.position(undefined, 200_000)).toBe('failure');
+  expect(lamps.sinceS('NS', 203_000)).toBe(3);
+});
+
+const lane = (id: string, from: string) => ({
+  id,
+  kind: 'vehicle' as const,
+  minGreenS: 5,
+  maxGreenS: 9,
+  amberS: 3,
+  redClearanceS: 1,
+  movements: [{ link: 0, from, to: 'out' }],
+});
+const [place] = crossroads(1, 1).intersections;
+const groups = [lane('NS', 'north'), lane('EW', 'east')];
+
+test('vehicles are counted where they leave, in whole intervals', () => {
+  const logics = detectorLogics({ ...place!, groups }, { stopLines: new Map() });
+  expect(logics).toMatchObject([
+    { number: 1, of: 'north' },
+    { number: 2, of: 'east' },
+  ]);
+  const counts = new TrafficCounts(logics, 0);
+  const vehicle = (name: string, distanceM: number) => ({
+    kind: 'vehicle' as const,
+    vehicle: name,
+    place: 'approach' as const,
+    lane: 'x_0',
+    group: 'EW',
+    distanceM,
+    speedMps: 10,
+  });
+  for (let k = 0; k < 60; k += 1) {
+    const here = k % 10 < 5 ? [vehicle(`v${Math.floor(k / 10)}`, 20 - 4 * (k % 10))] : [];
+    counts.read(here, 1, k * 1000);
+  }
+  expect(counts.occupied).toEqual(new Set());
+  const { startMs, byDetector } = counts.count(61_000, 60_000);
+  expect(startMs).toBe(0);
+  expect(byDetector.get(1)).toEqual({ vehicles: 0, occupancy: 0 });
+  // Of each vehicle two steps at the line: 8 and 4 m before it.
+  expect(byDetector.get(2)).toMatchObject({ vehicles: 6, speedKmh: 36, occupancy: 20 });
+});
+
+test('the week has the hours of plans, and days alike share a table', () => {
+  const plan = { cycleS: 60, intersections: [] };
+  const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri'];
+  const plans = [
+    { ...plan, id: 'day' },
+    { ...plan, id: 'rush', hours: { from: '07:30', to: '09:00', days: weekdays } },
+    { ...plan, id: 'night', hours: { from: '22:00', to: '05:00' } },
+  ];
+  const week = sharedTables(weekOf({ plans }, numbersOf({ ...crossroads(1, 1), plans })));
+  expect(weekTable(week)).toBe('0-1,1-1,2-1,3-1,4-1,5-2,6-2');
+  expect(dayTables(week)).toBe(
+    '1-3-0-0,1-0-5-0,1-2-7-30,1-0-9-0,1-3-22-0,2-3-0-0,2-0-5-0,2-3-22-0',
+  );
+});
+
+test('a priority request is received, activated and completed, each for a moment', () => {
+  const requests = new PriorityRequests();
+  requests.add('bus', 'NS', { nowMs: 0, etaS: 2 });
+  const states: string[] = [];
+  for (let nowMs = 0; nowMs < 20_000; nowMs += 100) {
+    if (nowMs === 100) requests.agreed('bus');
+    requests.look(nowMs, () => nowMs > 4_000);
+    const [one] = requests.all;
+    const state = one?.state ?? 'gone';
+    if (state !== states.at(-1)) states.push(state);
+  }
+  expect(states).toEqual(['received', 'activated', 'completed', 'gone']);
+});
+
+test('time tables are ordered one by one, and days point to them', () => {
+  const before = { week: [1, 1, 1, 1, 1, 2, 2], tables: [{ number: 1, switches: [] }] };
+  const days = withDayTables(before, '12-1-12-59,1-0-23-12, 1-2-07-30');
+  expect(days && dayTables(days)).toBe('1-0-23-12,1-2-7-30,12-1-12-59');
+  const week = days && withWeekTable(days, '0-12,6-0');
+  expect(week && weekTable(week)).toBe('0-12,1-1,2-1,3-1,4-1,5-2,6-0');
+  for (const text of ['', '0', '7-1', '0-1-2', 'a-b', '0-256', '0-1;1-1']) {
+    expect(withWeekTable(before, text), text).toBeUndefined();
+  }
+  for (const text of ['', '0-1-7-30', '1-1-24-0', '1-1-7-60', '1-1-7']) {
+    expect(withDayTables(before, text), text).toBeUndefined();
+  }
+});

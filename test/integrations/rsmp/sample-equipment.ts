@@ -1,0 +1,83 @@
+/** An intersection for tests: two groups, a detector, a push button, and commands that only count. */
+import type { Controller } from '../../../integrations/rsmp/exchange-list/controller.ts';
+import type {
+  Command,
+  Equipment,
+  RaisedAlarm,
+  SiteNames,
+} from '../../../integrations/rsmp/session/equipment.ts';
+
+export const START_MS = Date.UTC(2026, 11, 24, 12);
+
+export const controller: Controller = {
+  nowMs: START_MS,
+  position: 'control',
+  groups: [
+    { number: 1, lamp: 'green', sinceS: 1, minGreenS: 5, isWanted: true },
+    { number: 2, lamp: 'red', sinceS: 9, minGreenS: 5, isWanted: false },
+  ],
+  detectors: [{ number: 1, isOn: true, isForced: false }],
+  inputs: [{ number: 1, isOn: false, isForced: false }],
+  outputs: [],
+  isManual: false,
+  isFixed: false,
+  isCoordinated: true,
+  stage: 1,
+  plan: 1,
+  isPlanOrdered: false,
+  cycleS: 70,
+  baseCycleS: 12,
+  ownCycleS: 7,
+  plans: [{ number: 1, cycleS: 70, offsetS: 5, extensionsS: [0, 0] }],
+  timetable: {
+    week: [1, 1, 1, 1, 1, 1, 1],
+    tables: [{ number: 1, switches: [{ minute: 0, plan: 1 }] }],
+  },
+  routes: [],
+  lastRoute: 1,
+  priorities: [],
+  bandTimeoutM: 0,
+  version: 'Greenwave',
+  parameters: { base64: 'e30=', sha256: '44136fa3', sinceMs: START_MS },
+  count: () => ({ startMs: START_MS, byDetector: new Map([[1, { vehicles: 3, occupancy: 20 }]]) }),
+};
+
+export const names: SiteNames = {
+  site: 'S+1=001TC000',
+  idOf: ({ kind, number }) => (kind === 'controller' ? 'S+1=001TC000' : `${kind} ${number}`),
+  componentOf: (id) => {
+    if (id === 'S+1=001TC000') return { kind: 'controller', number: 0 };
+    const [, kind, number] = /^(group|detector) (\d+)$/.exec(id) ?? [];
+    return kind === undefined
+      ? undefined
+      : { kind: kind as 'group' | 'detector', number: Number(number) };
+  },
+};
+
+export interface Sample extends Equipment {
+  present: Partial<Controller>;
+  standing: RaisedAlarm[];
+  readonly given: Command[];
+  /** What the district says to the next command. */
+  answer: () => Promise<void>;
+}
+
+export const sampleEquipment = (now: () => number): Sample => {
+  const sample: Sample = {
+    present: {},
+    standing: [],
+    given: [],
+    answer: async () => {},
+    nowMs: () => START_MS + now(),
+    controller: () => ({ ...controller, nowMs: START_MS + now(), ...sample.present }),
+    alarms: () => sample.standing,
+    acknowledge: () => {},
+    refusal: ({ values: { securityCode } }) =>
+      securityCode === 'wrong' ? 'Incorrect security code' : undefined,
+    carryOut: (command) => {
+      sample.given.push(command);
+      return sample.answer();
+    },
+  };
+  return sample;
+};

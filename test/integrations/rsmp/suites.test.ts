@@ -1,0 +1,52 @@
+/**
+ * The tests that were generated from the statecharts are those that would be generated now. To renew
+ * them: UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { AnyStateMachine } from 'xstate';
+import { alarmMachine } from '../../../integrations/rsmp/session/alarm.ts';
+import { sessionMachine } from '../../../integrations/rsmp/session/session.ts';
+import type { EventDomain } from '../../../simulation/test-generator/event-domain.ts';
+import { generatePaths } from '../../../simulation/test-generator/generate.ts';
+import { sourceOf } from '../../../simulation/test-generator/test-source.ts';
+import { ROOT } from '../../source-text.ts';
+
+const message = (type: string, id: string) => ({ type, id });
+
+const suites: Readonly<
+  Record<string, { readonly machine: AnyStateMachine; readonly domain: EventDomain }>
+> = {
+  session: {
+    machine: sessionMachine,
+    domain: {
+      starts: { 'a site': { acknowledgeMs: 30_000, watchdogMs: 60_000 } },
+      leaves: ['message.sent', 'message.acknowledged', 'supervisor.introduced'],
+      events: [
+        { type: 'supervisor.introduced' },
+        { type: 'supervisor.introduced', problem: 'SXL version' },
+        message('message.sent', 'm1'),
+        message('message.sent', 'm2'),
+        message('message.acknowledged', 'm1'),
+        message('message.acknowledged', 'm2'),
+      ],
+    },
+  },
+  alarm: { machine: alarmMachine, domain: { starts: { 'an alarm': undefined } } },
+};
+
+test.each(Object.entries(suites))('those of the %s are complete and up to date', (name, suite) => {
+  const { suite: made, coverage } = generatePaths(name, suite.machine, suite.domain);
+  const source = sourceOf(made, {
+    machine: name,
+    exported: `${name}Machine`,
+    from: `../../../rsmp/session/${name}.ts`,
+    library: '../../../simulation/test-generator/table.ts',
+    by: 'UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts',
+  });
+  const file = join(ROOT, 'test', 'generated', 'rsmp', `${name}.test.ts`);
+  if (process.env['UPDATE_SUITES']) writeFileSync(file, source);
+  expect(coverage.uncovered).toEqual([]);
+  expect(readFileSync(file, 'utf8')).toBe(source);
+});

@@ -1,0 +1,30 @@
+/** Makes a scenario with sidewalks, crossings and bicycle lanes, by SUMO's own netgenerate. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll } from 'vitest';
+import { findSumo } from '../../../integrations/sumo/program.ts';
+
+/** One crossroads, `A0`. `routes`: the elements of its route file. */
+export const makeCrossing = (routes: readonly string[], endS: number): string => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-crossing-'));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const lengths = ['--grid.length', '200', '--grid.attach-length', '200'];
+  const ways = ['--sidewalks.guess', '--crossings.guess', '--bikelanes.guess'];
+  const made = ['--grid', '--grid.number', '1', ...lengths, '-j', 'traffic_light', ...ways];
+  const network = ['--no-turnarounds', '-o', join(folder, 'crossing.net.xml')];
+  execFileSync(
+    findSumo('netgenerate', process.env),
+    [...made, ...network, '--xml-validation', 'never'],
+    { stdio: 'pipe' },
+  );
+  writeFileSync(join(folder, 'crossing.rou.xml'), `<routes>${routes.join('')}</routes>`);
+  const config = join(folder, 'crossing.sumocfg');
+  writeFileSync(
+    config,
+    `<configuration><net-file value="crossing.net.xml"/><route-files value="crossing.rou.xml"/>
+      <begin value="0"/><end value="${endS}"/></configuration>`,
+  );
+  return config;
+};

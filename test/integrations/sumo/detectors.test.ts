@@ -1,0 +1,172 @@
+/** Proves where detectors are placed, and what their file contains. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { type ApproachLane, approachLanes } from '../../../integrations/sumo/approach.ts';
+import { areaSites, detectorsFile, loopSites } from '../../../integrations/sumo/detectors.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { importText, twoLights } from './read-fixture.ts';
+
+let lanes: readonly ApproachLane[];
+
+beforeAll(async () => {
+  const { district } = await importText(twoLights);
+  lanes = approachLanes(district.intersections, await readSumoNetwork([twoLights]));
+});
+
+describe('approach lanes', () => {
+  test('are the lanes that end at a stop line, except those of pedestrians', () => {
+    expect(lanes.map(({ intersection, id }) => `${intersection} ${id}`)).toEqual([
+      'west ew2_0',
+      'west south_0',
+      'west in_0',
+      'west in_1',
+      'east north_0',
+      'east north_1',
+      'east we2_0',
+    ]);
+  });
+
+  test('know the groups that their vehicles may need', () => {
+    const groups = new Map(lanes.map((one) => [one.id, one.groups]));
+    expect(groups.get('in_0')).toEqual(['W-r', 'W-s']);
+    expect(groups.get('in_1')).toEqual(['W-s']);
+  });
+
+  test('continue upstream through junctions without signals, and end where ways merge', () => {
+    const ways = new Map(lanes.map((one) => [one.id, one]));
+    expect(ways.get('ew2_0')?.stretches.map(({ lane, endM }) => [lane.id, endM])).toEqual([
+      ['ew2_0', 0],
+      ['ew1_0', 138],
+    ]);
+    expect(ways.get('ew2_0')?.reachM).toBe(200);
+    // Two lanes lead into it.
+    expect(ways.get('we2_0')?.stretches.map(({ lane }) => lane.id)).toEqual(['we2_0']);
+    expect(ways.get('we2_0')?.reachM).toBe(138);
+  });
+});
+
+describe('loops', () => {
+  test('reach ten metres upstream from the stop line where the lane is for bicycles', () => {
+    const stretches = (one: ApproachLane) =>
+      one.stretches.map((part) => ({ ...part, lane: { ...part.lane, kind: 'bicycle' as const } }));
+    const cycling = lanes.map((one) => ({ ...one, stretches: stretches(one) }));
+    const site = loopSites(cycling).find(({ id }) => id.endsWith('in_0'));
+    expect(site).toMatchObject({ positionM: 180, lengthM: 9.9, distanceM: 2 });
+    expect(detectorsFile(site ? [site] : [], [])).toContain('pos="180" length="9.9"');
+  });
+
+  test('lie at each stop line, and five seconds upstream of it', () => {
+    const at = (lane: string) =>
+      loopSites(lanes)
+        .filter((site) => site.lanes.includes(lane))
+        .map(({ place, lane: where, positionM, distanceM }) => [
+          place,
+          where,
+          positionM,
+          distanceM,
+        ]);
+    expect(at('in_0')).toEqual([
+      ['stopLine', 'in_0', 188, 2],
+      ['advance', 'in_0', 120.55, 69.45],
+    ]);
+    expect(at('we2_0')).toEqual([
+      ['stopLine', 'we2_0', 136, 2],
+      ['advance', 'we2_0', 96.35, 41.65],
+    ]);
+  });
+
+  describe('upstream', () => {
+    const lane = { kind: 'vehicle', speedMps: 10, shape: [] } as const;
+    const way = (id: string, parts: readonly (readonly [number, boolean])[]): ApproachLane => {
+      let endM = 0;
+      const stretches = parts.map(([lengthM, isJoined], k) => {
+        const part = { lane: { ...lane, id: `${id}${k}`, lengthM }, endM, isJoined };
+        endM += lengthM;
+        return part;
+      });
+      const about = { intersection: 'x', street: 'W', groups: ['W-s'], speedMps: 10 };
+      return { ...about, id, stretches, reachM: endM };
+    };
+    const distances = (lanes: readonly ApproachLane[]) =>
+      loopSites(lanes).flatMap(({ place, distanceM }) => (place === 'advance' ? [distanceM] : []));
+
+    test('lie side by side in all lanes of a street', () => {
+      expect(distances([way('a', [[200, false]]), way('b', [[40, false]])])).toEqual([26, 26]);
+    });
+
+    test('lie after a place where others join, unless that is too near', () => {
+      const from = (lengthM: number) => [
+        way('a', [
+          [lengthM, true],
+          [200, false],
+        ]),
+      ];
+      expect(distances(from(40))).toEqual([26]);
+      expect(distances(from(15))).toEqual([50]);
+    });
+
+    test('lie after the first metres of a long lane, where trips begin', () => {
+      expect(distances([way('a', [[50, false]])])).toEqual([36]);
+      expect(distances([way('a', [[20, false]])])).toEqual([19.9]);
+    });
+  });
+
+  test('that serve several lanes exist once, with the groups of all of them', () => {
+    const lane = { id: 'far_0', kind: 'vehicle', lengthM: 300, speedMps: 20, shape: [] } as const;
+    const pocket = (id: string, group: string): ApproachLane => ({
+      intersection: 'x',
+      id,
+      street: id,
+      groups: [group],
+      speedMps: 20,
+      reachM: 200,
+      stretches: [
+        { lane: { ...lane, id, lengthM: 30 }, endM: 0, isJoined: false },
+        { lane, endM: 40, isJoined: false },
+      ],
+    });
+    const pockets = [pocket('left_0', 'W-l'), pocket('through_0', 'W-s')];
+    const sites = loopSites(pockets).filter(({ place }) => place === 'advance');
+    expect(sites).toMatchObject([
+      {
+        lane: 'far_0',
+        positionM: 240,
+        distanceM: 100,
+        lanes: ['left_0', 'through_0'],
+        groups: ['W-l', 'W-s'],
+      },
+    ]);
+    expect(
+      areaSites(pockets).map(({ lane, nearM, farM, groups }) => [lane, nearM, farM, groups]),
+    ).toEqual([
+      ['left_0', 0, 30, ['W-l']],
+      ['far_0', 40, 200, ['W-l', 'W-s']],
+      ['through_0', 0, 30, ['W-s']],
+    ]);
+  });
+
+  test('lie at the start of the known way if that is short', () => {
+    const lane = { id: 'short_0', kind: 'vehicle', lengthM: 1, speedMps: 10, shape: [] } as const;
+    const short = {
+      intersection: 'x',
+      id: 'short_0',
+      street: 'short',
+      groups: ['W-s'],
+      speedMps: 10,
+      reachM: 1,
+    };
+    const sites = loopSites([{ ...short, stretches: [{ lane, endM: 0, isJoined: false }] }]);
+    expect(sites.map(({ positionM }) => positionM)).toEqual([0.1, 0.1]);
+  });
+});
+
+test('the file names each detector with its lane and position, and makes none write output', () => {
+  const sites = loopSites(lanes.filter(({ id }) => id === 'south_0'));
+  const text = detectorsFile(sites, []);
+  expect(text.split('\n')).toEqual([
+    '<additional>',
+    '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="188" friendlyPos="true" period="1000000" file="NUL"/>',
+    '  <inductionLoop id="greenwave~advance~west~south_0" lane="south_0" pos="120.55" friendlyPos="true" period="1000000" file="NUL"/>',
+    '</additional>',
+    '',
+  ]);
+});

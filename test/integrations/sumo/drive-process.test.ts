@@ -1,0 +1,196 @@
+/**
+ * Runs `greenwave drive` with real SUMO: on a generated network, with a node killed on the way, and
+ * on a shared scenario where one is available. The lamps that were shown decide whether a run was
+ * safe.
+ */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { splitCity } from '../../../integrations/nats/split/split-city.ts';
+import { type DriveOptions, drive } from '../../../integrations/sumo/drive/drive-run.ts';
+import {
+  districtOf,
+  filedDistrict,
+  soundDistrict,
+} from '../../../integrations/sumo/drive/driven-district.ts';
+import { readFaults } from '../../../integrations/sumo/drive/fault-script.ts';
+import { runOwnPrograms } from '../../../integrations/sumo/drive/own-runs.ts';
+import { hasSumo } from '../../../integrations/sumo/program.ts';
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Control } from '../../../protocol/district/district.ts';
+import { corridorThrough } from '../../../visualizer/diagrams/diagrams.ts';
+import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
+import { hasScenarios, scenarioFile, tellLeftOut } from './read-fixture.ts';
+import { makeSquare } from './square-network.ts';
+
+const isHere = isInstalled && hasSumo('netgenerate', process.env);
+
+tellSumoLeftOut('real nodes that drive the traffic of SUMO');
+tellLeftOut('real nodes that drive one of the seven scenarios');
+
+interface Driving extends Partial<DriveOptions> {
+  readonly control: Control;
+  readonly kill?: readonly string[];
+  readonly cut?: readonly string[];
+}
+
+const driven = async (file: string, { control, kill = [], cut = [], ...rest }: Driving) => {
+  const scenario = await readScenario(file);
+  const district = districtOf(scenario, {
+    control,
+    amber: 3,
+    redClearance: 0,
+    minGreen: 5,
+    forecasts: true,
+  });
+  return drive({
+    scenario,
+    district,
+    sensing: 'vehicles' as Sensing,
+    seed: 1,
+    endS: scenario.endS,
+    teleportS: 300,
+    faults: readFaults({ kill, cut }, district),
+    ...rest,
+  });
+};
+
+describe.skipIf(!isHere)('a square of four traffic lights', () => {
+  const config = isHere ? makeSquare() : '';
+
+  test('has less delay under adaptive control than under SUMO’s own programs', async () => {
+    const scenario = await readScenario(config);
+    const own = await runOwnPrograms(scenario, { control: 'sumo-fixed', seed: 1, teleportS: 300 });
+    const outcome = await driven(config, { control: 'adaptive' });
+    expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
+    expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
+    // Less delay means less fuel, but never none.
+    expect(outcome.co2Kg).toBeLessThan(own.co2Kg);
+    expect(outcome.co2Kg).toBeGreaterThan(own.co2Kg / 2);
+    expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(50);
+  });
+
+  test.each(['fixed', 'actuated', 'coordinated'] as const)(
+    'is driven safely under %s control',
+    async (control) => {
+      const outcome = await driven(config, { control });
+      expect(outcome).toMatchObject({ unsafe: 0, teleports: 0 });
+      expect(outcome.arrived).toBeGreaterThan(outcome.vehicles * 0.5);
+    },
+  );
+
+  test('is driven as two districts, each with a leader and a plan of its own', async () => {
+    const scenario = await readScenario(config);
+    const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
+    const filed = filedDistrict(scenario, { ...settings, control: 'coordinated' });
+    const parts = splitCity(filed, 2).districts.map((part) => soundDistrict(part, scenario));
+    expect(parts).toHaveLength(2);
+    const outcome = await driven(config, { control: 'coordinated', parts });
+    expect(outcome).toMatchObject({ unsafe: 0, leaderlessS: 0 });
+    expect(outcome.leaders.map(({ district }) => district)).toEqual(parts.map(({ name }) => name));
+    expect(outcome.arrived).toBeGreaterThan(outcome.vehicles * 0.5);
+  });
+
+  test('has one planning step for each light and second, which takes a part of the time', async () => {
+    const { planning, wallS, sumoS } = await driven(config, { control: 'adaptive', endS: 60 });
+    // No node gets the readings after the last second.
+    expect(planning.steps).toBe(4 * 59);
+    expect(planning.medianMs).toBeGreaterThan(0);
+    expect(planning.maxMs).toBeGreaterThanOrEqual(planning.p99Ms);
+    expect(planning.wallPercent).toBeGreaterThan(0);
+    expect(planning.wallPercent).toBeLessThan(100 * (1 - sumoS / wallS));
+  });
+
+  test('gets diagrams with any sensing: a line for each vehicle on a street, and the arrivals in each direction', async () => {
+    const scenario = await readScenario(config);
+    const settings = {
+      control: 'actuated',
+      amber: 3,
+      redClearance: 0,
+      minGreen: 5,
+      forecasts: true,
+    } as const;
+    const diagrams = {
+      folder: join(dirname(config), 'drawn'),
+      corridor: corridorThrough(districtOf(scenario, settings), undefined),
+      span: { fromMs: 30_000, toMs: 120_000 },
+      title: 'square',
+      subtitle: 'actuated',
+    };
+    const how = { control: 'actuated', sensing: 'loops', diagrams, endS: 120 } as const;
+    const outcome = await driven(config, how);
+    expect(outcome.diagrams.map((file) => basename(file))).toEqual([
+      'time-space.svg',
+      'purdue-northbound.svg',
+      'purdue-southbound.svg',
+    ]);
+    const [file = ''] = outcome.diagrams;
+    const drawn = readFileSync(file, 'utf8').match(/<path [^>]*class="(up|down)"/g) ?? [];
+    expect(drawn.length).toBeGreaterThan(10);
+    expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(10);
+  });
+
+  test('shows nothing unsafe when the leader is killed and links are cut: its lamps flash, and it returns', async () => {
+    const outcome = await driven(config, {
+      control: 'adaptive',
+      kill: ['leader@60..100'],
+      cut: ['n2-n4@50..150'],
+    });
+    expect(outcome).toMatchObject({ unsafe: 0, findings: [] });
+    expect(outcome.longestRedS).toBeLessThan(180);
+    const [first, second] = outcome.leaders;
+    const { deeds } = outcome;
+    expect(deeds.map(({ atS, what }) => `${atS} ${what}`)).toEqual([
+      '50 cut 1 of 6 links: n2-n4',
+      `60 kill ${first?.leader}`,
+      `100 start ${first?.leader}`,
+      '150 mend 1 links',
+    ]);
+    expect(second?.leader).not.toBe(first?.leader);
+    expect(outcome.leaderlessS).toBeLessThan(10);
+    // Its lamps finish the accepted sequence and then flash; they are served again soon after the
+    // restart.
+    const [flash, ...others] = outcome.flashing;
+    expect(others).toEqual([]);
+    expect(flash?.atS).toBeGreaterThan(60);
+    expect((flash?.atS ?? 0) + (flash?.forS ?? 0)).toBeGreaterThan(100);
+    expect((flash?.atS ?? 0) + (flash?.forS ?? 0)).toBeLessThan(130);
+  });
+
+  test('has no leader without a majority of its voters, and the other lamps go on', async () => {
+    const outcome = await driven(config, { control: 'adaptive', kill: ['majority@60..160'] });
+    expect(outcome).toMatchObject({ unsafe: 0, findings: [] });
+    expect(outcome.leaderlessS).toBeGreaterThan(90);
+    const flashed = new Set(outcome.flashing.map(({ intersection }) => intersection));
+    expect(flashed.size).toBe(2);
+    expect(outcome.leaders.at(-1)?.atS).toBeGreaterThan(160);
+  });
+
+  test('gives the same run for the same seed', async () => {
+    const figures = async () => {
+      const outcome = await driven(config, { control: 'adaptive', endS: 120 });
+      const { wallS, sumoS, memoryMB, planning, ...rest } = outcome;
+      expect(wallS).toBeGreaterThan(sumoS);
+      expect(memoryMB).toBeGreaterThan(process.memoryUsage().heapUsed / 1e6);
+      return { ...rest, steps: planning.steps };
+    };
+    expect(await figures()).toEqual(await figures());
+  });
+});
+
+test.skipIf(!isInstalled || !hasScenarios)(
+  'a quarter of an hour of traffic in Ingolstadt has less delay than under SUMO’s own programs',
+  async () => {
+    const file = scenarioFile('ingolstadt1').replace('.net.xml', '.sumocfg');
+    const scenario = await readScenario(file);
+    const endS = scenario.beginS + 900;
+    const ours = await driven(file, { control: 'adaptive', endS });
+    expect(ours).toMatchObject({ unsafe: 0, findings: [] });
+    const own = await runOwnPrograms(
+      { ...scenario, endS },
+      { control: 'sumo-actuated', seed: 1, teleportS: 300 },
+    );
+    expect(ours.meanDelayS).toBeLessThan(own.meanDelayS);
+  },
+);

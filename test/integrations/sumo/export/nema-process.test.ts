@@ -1,0 +1,106 @@
+/** SUMO runs exported programs with sensors: in the cycle of the file, and as the traffic calls. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { sumoExport } from '../../../../integrations/sumo/export/export-sumo.ts';
+import { findSumo } from '../../../../integrations/sumo/program.ts';
+import { importSynchro } from '../../../../integrations/synchro/import-synchro.ts';
+import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { comparedRings } from './filed-rings.ts';
+
+tellSumoLeftOut('programs with sensors in SUMO');
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+
+/** Writes the programs of a UTDF file for a network, and returns them with the warnings. */
+const exported = async (utdf: string, network: string) => {
+  const checked = checkDistrict(importSynchro(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
+  if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
+  const made = await sumoExport(checked.district, network, { file: utdf, plan: undefined });
+  writeFileSync(join(folder, 'nema.add.xml'), made.text);
+  return made;
+};
+
+/** Runs SUMO in the folder. Returns what it warned of. */
+const run = (network: string, additional: readonly string[], endS: number): string => {
+  const log = join(folder, 'sumo.log');
+  const files = ['-n', network, '-a', ['nema.add.xml', ...additional].join(',')];
+  const options = ['--end', `${endS}`, '--seed', '1', '--xml-validation', 'never', '--log', log];
+  execFileSync(findSumo('sumo', process.env), [...files, ...options, '--no-step-log'], {
+    cwd: folder,
+    stdio: 'pipe',
+    timeout: 60_000,
+  });
+  return readFileSync(log, 'utf8');
+};
+
+test.runIf(isInstalled)('greens last as long as traffic comes, within the cycle', async () => {
+  const network = path('main-street.net.xml');
+  await exported(path('../../synchro/main-street.csv'), network);
+  const flow = (id: string, from: string, to: string, every: number) =>
+    `<flow id="${id}" from="${from}" to="${to}" begin="0" end="900" period="${every}"/>`;
+  writeFileSync(
+    join(folder, 'traffic.add.xml'),
+    `<additional>
+      <timedEvent type="SaveTLSStates" source="1" dest="states.xml"/>
+      ${flow('side', '12_1', '1_11', 30)}${flow('busy', '11_1', '1_12', 4)}${flow('left', '10_bay', '1_11', 45)}
+    </additional>`,
+  );
+  expect(run(network, ['traffic.add.xml'], 900)).not.toContain('Warning');
+  const states = [
+    ...readFileSync(join(folder, 'states.xml'), 'utf8').matchAll(/time="([\d.]+)".*state="(\w+)"/g),
+  ].map(([, time, state = '']) => ({ atS: Number(time), state }));
+  /** The greens of a signal after the first two cycles: from, and how long. */
+  const greens = (link: number) => {
+    const changes = states.filter(({ state }, k) => state[link] !== states[k - 1]?.state[link]);
+    return changes.flatMap(({ atS, state }, k) => {
+      const untilS = changes[k + 1]?.atS;
+      const isGreen = state[link] === 'G' && atS > 180 && untilS !== undefined;
+      return isGreen ? [{ untilS, lastsS: untilS - atS }] : [];
+    });
+  };
+  // From the west straight ahead: phase 2, which ends at 58 s of each cycle of 90 s, or later by the
+  // shortest arrow and its change where nobody calls it.
+  const ends = greens(10).map(({ untilS }) => untilS % 90);
+  expect(ends.length).toBeGreaterThan(5);
+  expect(ends.filter((atS) => atS < 58 || atS > 58 + 9)).toEqual([]);
+  // From the north straight ahead: phase 4, whose split is 27.5 s.
+  const busy = greens(1).map(({ lastsS }) => lastsS);
+  expect(busy.length).toBeGreaterThan(5);
+  expect(busy.filter((lastsS) => lastsS < 8 || lastsS > 27.5)).toEqual([]);
+  // From the west to the left: the arrow ends soon after the only car, long before its 11 s.
+  expect(greens(12).map(({ lastsS }) => lastsS)).toContain(5);
+});
+
+const tempe = path('../../../../../shared/field/tempe');
+const hasTempe = existsSync(tempe);
+if (!hasTempe) console.log(`left out: the controllers of Tempe, ${tempe} is absent`);
+
+test.runIf(isInstalled && hasTempe)(
+  'SUMO loads the controllers of a real city, with the rings of its file, without a warning',
+  async () => {
+    const network = join(folder, 'tempe.net.xml');
+    const [nodes, edges, connections] = ['nod', 'edg', 'con'].map((kind) =>
+      join(tempe, `tempe.${kind}.xml`),
+    ) as [string, string, string];
+    execFileSync(
+      findSumo('netconvert', process.env),
+      ['-n', nodes, '-e', edges, '-x', connections, '--proj.utm', '-o', network],
+      { stdio: 'pipe' },
+    );
+    const utdf = join(tempe, 'UTDF.csv');
+    const { text, warnings } = await exported(utdf, network);
+    const { differences, count } = comparedRings(readFileSync(utdf, 'utf8'), text);
+    expect(differences).toEqual([]);
+    expect(count).toBe(171);
+    const fixed = warnings.filter(({ message }) => message.includes('it keeps a fixed program'));
+    expect(fixed).toHaveLength(243 - count);
+    expect(run(network, [], 120)).not.toContain('Warning');
+  },
+  120_000,
+);

@@ -1,0 +1,40 @@
+/** The towns that `bench-traffic --held-out` makes: the same from the same seed, and congested. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { makeTown } from '../../../integrations/sumo/drive/fresh-towns.ts';
+import { runOwnPrograms } from '../../../integrations/sumo/drive/own-runs.ts';
+import { hasSumo } from '../../../integrations/sumo/program.ts';
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
+
+const isHere = isInstalled && hasSumo('netgenerate', process.env);
+tellSumoLeftOut('towns that nobody has tried before');
+
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-towns-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const contents = (file: string) =>
+  ['.rou.xml', '.net.xml'].map((ending) =>
+    // netgenerate writes the time and its options into a comment.
+    readFileSync(file.replace('.sumocfg', ending), 'utf8').replace(/<!--[\s\S]*?-->/g, ''),
+  );
+
+test.skipIf(!isHere)(
+  'a town is the same from the same seed, another from another, and its programs cannot cope',
+  { tags: 'long', timeout: 600_000 },
+  async () => {
+    const [one, same, other] = [
+      await makeTown(join(folder, 'one'), 'a seed', 'town-01'),
+      await makeTown(join(folder, 'same'), 'a seed', 'town-01'),
+      await makeTown(join(folder, 'other'), 'another seed', 'town-01'),
+    ];
+    expect(contents(same)).toEqual(contents(one));
+    expect(contents(other)).not.toEqual(contents(one));
+    const own = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
+    const { meanDelayS, teleports } = await runOwnPrograms(await readScenario(one), own);
+    expect(meanDelayS).toBeGreaterThan(40);
+    expect(teleports).toBeLessThanOrEqual(2);
+  },
+);

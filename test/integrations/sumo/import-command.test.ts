@@ -1,0 +1,233 @@
+/**
+ * Proves that `greenwave import` writes a complete district file, or reports what is wrong and
+ * writes nothing.
+ */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, test } from 'vitest';
+import { type ImportArguments, importCommand, runImport } from '../../../cli/commands/import.ts';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import { readDistrict } from '../../../runtime/files/district-file.ts';
+import {
+  hasScenarios,
+  type Scenario,
+  scenarioFile,
+  tellLeftOut,
+  twoLights,
+} from './read-fixture.ts';
+
+tellLeftOut('the command on ingolstadt7 and cologne3');
+
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const network = fileURLToPath(new URL('two-lights.net.xml', import.meta.url));
+
+const run = async (file: string, options: ImportArguments = {}) => {
+  let text = '';
+  let told = '';
+  await runImport(file, options, {
+    text: (more) => {
+      text += more;
+    },
+    told: (more) => {
+      told += more;
+    },
+  });
+  return { text, told };
+};
+
+const refused = (file: string, options: ImportArguments = {}) =>
+  run(file, options).then(
+    () => 'was imported',
+    (error: Error) => `${error.name}: ${error.message}`,
+  );
+
+describe('greenwave import', () => {
+  test('writes a district file that a node can be started with', async () => {
+    const output = join(folder, 'two.json');
+    const { text, told } = await run(network, { output, name: 'pair' });
+    const district = readDistrict(output);
+    expect(district.name).toBe('pair');
+    expect(text).toBe('');
+    expect(told).toContain('warning: west program night phase 0 (GGgrGGG): lights foes');
+    expect(told).toContain(`pair: 2 intersections, 2 links, 1 warning, written to ${output}`);
+  });
+
+  test('gives people time to walk across, or with --as-filed what the program leaves them', async () => {
+    const hasty = join(folder, 'hasty.net.xml');
+    const state = (lengthS: number, lit: string) => `<phase duration="${lengthS}" state="${lit}"/>`;
+    const phases = state(30, 'GGGrr') + state(3, 'yyyrr') + state(9, 'rrrGr') + state(4, 'rrrrr');
+    const program = `<tlLogic id="east" type="static" programID="hasty">${phases}</tlLogic>`;
+    writeFileSync(hasty, twoLights.replace('</net>', `${program}</net>`));
+    const clearanceS = async (options: ImportArguments) => {
+      const { intersections } = JSON.parse((await run(hasty, options)).text) as DistrictFile;
+      const walk = intersections[1]?.groups.find(({ kind }) => kind === 'pedestrian');
+      return (walk?.amberS ?? 0) + (walk?.redClearanceS ?? 0);
+    };
+    expect(await clearanceS({})).toBeGreaterThanOrEqual(8);
+    expect(await clearanceS({ asFiled: true })).toBe(4);
+  });
+
+  test('takes a scenario, whose additional files have other programs than its network', async () => {
+    writeFileSync(join(folder, 'two.net.xml'), twoLights);
+    const state = (greenS: number, lit: string) => `<phase duration="${greenS}" state="${lit}"/>`;
+    const phases = state(31, 'GGGrr') + state(3, 'yyyrr') + state(9, 'rrrGr') + state(8, 'rrrrr');
+    const program = `<tlLogic id="east" programID="own" type="static">${phases}</tlLogic>`;
+    writeFileSync(join(folder, 'tls.add.xml'), `<additional>${program}</additional>`);
+    const input = '<net-file value="two.net.xml"/><additional-files value="tls.add.xml"/>';
+    const configuration = `<configuration><input>${input}</input></configuration>`;
+    for (const name of ['evening.sumocfg', 'evening.cfg.xml']) {
+      writeFileSync(join(folder, name), configuration);
+      const { text } = await run(join(folder, name), { name: 'evening' });
+      const { intersections } = JSON.parse(text);
+      expect(intersections[1].programs).toMatchObject([{ id: 'own', steps: [{ greenS: 31 }, {}] }]);
+    }
+    writeFileSync(join(folder, 'lost.sumocfg'), configuration.replace('two.net', 'lost.net'));
+    expect(await refused(join(folder, 'lost.sumocfg'))).toBe(
+      `OperatorError: there is no file ${join(folder, 'lost.net.xml')}`,
+    );
+  });
+
+  test('formats for people: no line is long, and a pair stands on one line', async () => {
+    const { text } = await run(network);
+    const lines = text.split('\n');
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
+    expect(lines).toContain('        ["E-l", "W-s"],');
+    expect(JSON.parse(text)).toMatchObject({ name: 'two-lights', expect: 2 });
+  });
+
+  test('writes the whole timing contract, so that nothing depends on a default', async () => {
+    const { text } = await run(network);
+    const { timing, discovery } = JSON.parse(text);
+    expect(timing).toMatchObject({ heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000 });
+    expect(discovery).toEqual({ address: '239.255.255.250', port: 5007, tcpPort: 6000 });
+  });
+
+  test('prints the summary as one line of JSON', async () => {
+    const { text, told } = await run(network, { output: join(folder, 'json.json'), json: true });
+    expect(told).toBe('');
+    expect(text.trim().split('\n')).toHaveLength(1);
+    expect(JSON.parse(text)).toMatchObject({
+      name: 'two-lights',
+      links: 2,
+      intersections: [
+        { id: 'west', node: 'n1', groups: 6, stages: 3, programs: 1, conflicts: 6, yields: 3 },
+        { id: 'east', node: 'n2', groups: 4, stages: 2, programs: 1, conflicts: 3, merges: 1 },
+      ],
+      warnings: [{ place: 'west program night phase 0 (GGgrGGG)' }],
+    });
+  });
+
+  test('accepts the operator’s times', async () => {
+    const { text } = await run(network, { amber: '2', redClearance: '1', minGreen: '7' });
+    expect(JSON.parse(text).intersections[0].groups[0]).toMatchObject({
+      amberS: 2,
+      redClearanceS: 1,
+      minGreenS: 7,
+    });
+  });
+
+  test.each<[ImportArguments, string]>([
+    [{ amber: 'three' }, '--amber must be from 0.1 to 600 seconds, but is “three”'],
+    [{ amber: '0' }, '--amber must be'],
+    [{ redClearance: '-1' }, '--red-clearance must be from 0 to 60 seconds, but is “-1”'],
+    [{ minGreen: '' }, '--min-green must be'],
+    [{ json: true }, '--json needs -o FILE'],
+  ])('rejects %j', async (options, message) => {
+    expect(await refused(network, options)).toContain(`OperatorError: ${message}`);
+  });
+
+  test('reports what is wrong with the file, and writes nothing', async () => {
+    const broken = join(folder, 'broken.net.xml');
+    const output = join(folder, 'broken.json');
+    writeFileSync(broken, twoLights.slice(0, twoLights.indexOf('<request')));
+    expect(await refused(broken, { output })).toMatch(
+      /^OperatorError: .*broken\.net\.xml: line \d+: the file is cut off, inside <junction>; nothing was imported$/,
+    );
+    expect(existsSync(output)).toBe(false);
+    expect(await refused(join(folder, 'none.net.xml'))).toContain('there is no file');
+    expect(await refused(network, { output: join(folder, 'no', 'such') })).toContain(
+      'cannot be written: there is no such folder',
+    );
+  });
+
+  test('has the options that its help names', () => {
+    expect(importCommand.name()).toBe('import');
+    expect(importCommand.options.map(({ long }) => long)).toEqual([
+      '--output',
+      '--name',
+      '--amber',
+      '--red-clearance',
+      '--min-green',
+      '--as-filed',
+      '--reach',
+      '--plan',
+      '--json',
+    ]);
+  });
+});
+
+describe.skipIf(!hasScenarios).each<[Scenario, number]>([
+  ['ingolstadt7', 7],
+  ['cologne3', 3],
+])('greenwave import of %s', (name, count) => {
+  test('writes a district file that a node can be started with', async () => {
+    const output = join(folder, `${name}.json`);
+    const { told } = await run(scenarioFile(name), { output, amber: '3', minGreen: '5' });
+    expect(readDistrict(output).intersections).toHaveLength(count);
+    expect(told).toContain(`${name}: ${count} intersections`);
+    expect(JSON.parse(readFileSync(output, 'utf8')).expect).toBe(count);
+  });
+});
+
+describe('greenwave import of several files of Synchro', () => {
+  const morning = fileURLToPath(new URL('../synchro/main-street.csv', import.meta.url));
+  const filed = readFileSync(morning, 'utf8');
+  const beside = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text);
+    return { planFiles: [join(folder, name)] };
+  };
+  const plansIn = (text: string) => (JSON.parse(text) as DistrictFile).plans ?? [];
+
+  test('makes a plan of each, with the name of its file', async () => {
+    const evening = filed
+      .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
+      .replace('Offset,2,40', 'Offset,2,55');
+    const { text, told } = await run(morning, beside('PM peak.csv', evening));
+    expect(plansIn(text)).toMatchObject([
+      { id: 'main-street', cycleS: 90, intersections: [{ offsetS: 12.5 }, { offsetS: 40 }] },
+      { id: 'PM peak', cycleS: 100, intersections: [{ offsetS: 12.5 }, { offsetS: 55 }] },
+    ]);
+    expect(told).toContain('plan PM peak: cycle 100 s, 2 of 2 intersections');
+  });
+
+  test('numbers files of one name', async () => {
+    const { text } = await run(morning, beside('main-street.csv', filed));
+    expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
+  });
+
+  test('takes a plan whose file lacks a turn', async () => {
+    const { told } = await run(
+      morning,
+      beside('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
+    );
+    expect(told).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
+  });
+
+  test('gives no street the split of another that has its phase there', async () => {
+    const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
+    const { told } = await run(morning, beside('PM.csv', swapped));
+    expect(told).toContain('timing plan PM: lacks 2: their phases serve other movements');
+  });
+
+  test.each([
+    ['PM.csv', 'PM.csv: node 1 has no BRP', filed.replace(/^BRP.*$/gm, '')],
+    ['Timing.csv', 'export all tables into one UTDF file', 'Timing Plans\nPLANID,INTID,S1,CL\n'],
+    ['town.json', 'town.json is none; name one file, and the output with -o', '{}'],
+  ])('says what is wrong with %s', async (name, message, text) => {
+    expect(await refused(morning, beside(name, text))).toContain(message);
+  });
+});

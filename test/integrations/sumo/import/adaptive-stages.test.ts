@@ -1,0 +1,120 @@
+/** The stages that an import adds for adaptive control alone. */
+import { expect, test } from 'vitest';
+import { adaptiveStages } from '../../../../integrations/sumo/import/adaptive-stages.ts';
+import type { GroupedLight } from '../../../../integrations/sumo/import/stages.ts';
+import type { SumoEdge } from '../../../../integrations/sumo/sumo-network.ts';
+import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import { importText, twoLights } from '../read-fixture.ts';
+
+const imported = async (): Promise<readonly Intersection[]> => {
+  const { district } = await importText(twoLights, {});
+  expect(checkDistrict(district)).toHaveProperty('district');
+  return district.intersections;
+};
+
+test('groups that do not conflict have a stage in which both have a protected green', async () => {
+  for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
+    const table = conflictsOf(pairs);
+    const all = [...stages, ...adaptiveStages];
+    const driven = groups.filter(({ kind }) => kind !== 'pedestrian').map((group) => group.id);
+    const apart = driven.flatMap((a) =>
+      driven
+        .filter((b) => table.allows(a, false, b, false))
+        .filter((b) => !all.some(({ green }) => green.includes(a) && green.includes(b)))
+        .map((b) => `${id}: ${a} with ${b}`),
+    );
+    expect(apart).toEqual([]);
+  }
+});
+
+test('nobody else fits into them, and people get no green that the program does not give', async () => {
+  for (const { groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
+    const table = conflictsOf(pairs);
+    const walks = new Set(groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id));
+    const walkers = (green: readonly string[]) => green.filter((id) => walks.has(id)).join(' ');
+    const known = new Set(['', ...stages.map(({ green }) => walkers(green))]);
+    for (const { green, permissive = [] } of adaptiveStages) {
+      const lit = [...green, ...permissive];
+      const left = groups.filter(({ id }) => !walks.has(id) && !lit.includes(id));
+      const fitting = left.filter(
+        ({ id }) =>
+          green.every((other) => table.allows(id, false, other, false)) &&
+          permissive.every((other) => table.allows(id, false, other, true)),
+      );
+      expect(fitting).toEqual([]);
+      expect(known).toContain(walkers(green));
+    }
+  }
+});
+
+test('what a program lights is there already, and is not made again', async () => {
+  const content = ({ green, permissive = [] }: Intersection['stages'][number]) =>
+    JSON.stringify([[...green].sort(), [...permissive].sort()]);
+  for (const { stages, adaptiveStages = [] } of await imported()) {
+    const all = [...stages, ...adaptiveStages].map(content);
+    expect(new Set(all).size).toBe(all.length);
+  }
+});
+
+/** Streets that end at one point, and where each comes from. */
+const ENDS = { N: [0, 100], E: [100, 0], S: [0, -100], W: [-100, 0] } as const;
+
+/** Four approaches with a through movement and a left turn each. Some fit across the streets. */
+const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
+  const approaches = Object.keys(ENDS) as (keyof typeof ENDS)[];
+  const edges = new Map(
+    approaches.map((id) => {
+      const shape = [ENDS[id], [0, 0]] as const;
+      const lanes = [{ id: `${id}_0`, shape }] as unknown as SumoEdge['lanes'];
+      return [id, { id, use: 'normal', crosses: [], lanes }];
+    }),
+  );
+  const groups = approaches
+    .flatMap((from) => ['s', 'l'].map((direction) => ({ from, direction })))
+    .map(({ from, direction }, link) => ({
+      id: `${from}-${direction}`,
+      kind: 'vehicle' as const,
+      signals: [{ link, kind: 'vehicle' as const, movements: [{ from, direction }] }],
+    }));
+  const fitting = new Set(
+    [
+      'N-s S-s',
+      'N-l S-l',
+      'N-s N-l',
+      'S-s S-l',
+      'E-s W-s',
+      'E-l W-l',
+      'E-s E-l',
+      'W-s W-l',
+      'N-l W-s',
+      'E-l N-s',
+      'S-l E-s',
+      'W-l S-s',
+    ].flatMap((pair) => [pair, pair.split(' ').reverse().join(' ')]),
+  );
+  const ids = groups.map(({ id }) => id);
+  const conflicts = ids.flatMap((a, k) =>
+    ids.slice(k + 1).flatMap((b) => (fitting.has(`${a} ${b}`) ? [] : [[a, b]])),
+  );
+  const relation = () => ({ isFoe: false, isMerge: false, mustYield: false, isSettled: true });
+  const light = { id: 'x', position: [0, 0], relation };
+  const pairs = { conflicts, yields: [], merges: [] };
+  return { light: { light, groups, pairs } as unknown as GroupedLight, edges };
+};
+
+test('movements of crossing streets get no stage of their own, even where they fit', () => {
+  const { light, edges } = crossing();
+  const through = { id: 's1', green: ['N-s', 'S-s'] };
+  const stages = adaptiveStages(light, [through], edges).map(({ green }) => [...green].sort());
+  expect(stages).toEqual([
+    ['N-l', 'N-s'],
+    ['N-l', 'S-l'],
+    ['E-l', 'E-s'],
+    ['E-s', 'W-s'],
+    ['E-l', 'W-l'],
+    ['S-l', 'S-s'],
+    ['W-l', 'W-s'],
+  ]);
+});

@@ -1,0 +1,57 @@
+/** Proves that `greenwave import` finds the signals of a map, by SUMO’s netconvert. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { runImport } from '../../../../cli/commands/import.ts';
+import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { readDistrict } from '../../../../runtime/files/district-file.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-osm-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const isInstalled = hasSumo('netconvert', process.env);
+if (!isInstalled) console.log('left out: maps of OpenStreetMap, netconvert is not installed');
+
+const map = readFileSync(fileURLToPath(new URL('crossroads.osm', import.meta.url)), 'utf8');
+const silent = { text: () => {}, told: () => {} };
+
+const importing = (name: string, text: string) => {
+  const file = join(folder, name);
+  writeFileSync(file, text);
+  return runImport(file, { output: join(folder, 'town.json') }, silent);
+};
+
+test.runIf(isInstalled)(
+  'a map with two signals becomes a district of two, whatever its name',
+  async () => {
+    await importing('a, b; $(c) .osm', map);
+    const { name, intersections, links } = readDistrict(join(folder, 'town.json'));
+    expect(name).toBe('a, b; $(c) ');
+    expect(intersections).toHaveLength(2);
+    expect(links).toHaveLength(2);
+    expect(links[0]?.lengthM).toBeGreaterThan(250);
+  },
+);
+
+test.runIf(isInstalled).each([
+  ['no signals', map.replaceAll('traffic_signals', 'stop'), 'the map has no traffic signals'],
+  ['a document type', map.replace('<osm', '<!DOCTYPE osm>\n<osm'), 'it has a DOCTYPE'],
+  ['its end cut off', map.slice(0, 900), 'the file is cut off'],
+])('a map with %s is refused', async (_, text, reason) => {
+  await expect(importing('wrong.osm', text)).rejects.toThrow(reason);
+});
+
+test('without netconvert the message says how to install it', async () => {
+  const { PATH, SUMO_HOME } = process.env;
+  try {
+    process.env['PATH'] = folder;
+    delete process.env['SUMO_HOME'];
+    await expect(importing('town.osm', map)).rejects.toThrow('apt-get install sumo');
+  } finally {
+    process.env['PATH'] = PATH;
+    if (SUMO_HOME !== undefined) process.env['SUMO_HOME'] = SUMO_HOME;
+  }
+  expect(readdirSync(folder)).toContain('town.osm');
+});

@@ -1,0 +1,125 @@
+/** Programs become timetables that lamps can follow, with the cycle of their file. */
+import { describe, expect, test } from 'vitest';
+import type { TimesWanted } from '../../../../integrations/sumo/import/signal-times.ts';
+import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import { importText, twoLights } from '../read-fixture.ts';
+
+type Phase = readonly [seconds: number, state: string, more?: string];
+
+/** The light `east`: people at signal 3 walk across the ways of signals 0 to 2. */
+const eastWith = async (
+  list: readonly Phase[],
+  wanted: TimesWanted = { asFiled: true },
+  type = 'static',
+) => {
+  const phases = list.map(
+    ([seconds, state, more = '']) => `<phase duration="${seconds}" state="${state}" ${more}/>`,
+  );
+  const program = `<tlLogic id="east" type="${type}" programID="a" offset="0">${phases.join('')}</tlLogic>`;
+  const { district, warnings } = await importText(
+    twoLights.replace('</net>', `${program}</net>`),
+    wanted,
+  );
+  const east = district.intersections[1];
+  if (!east) throw new Error('the network has two lights');
+  const fixed = { ...district, intersections: [{ ...east, control: 'fixed' as const }] };
+  expect(checkDistrict({ ...fixed, links: [], expect: 1 })).toHaveProperty('district');
+  const lit = (link: number) => {
+    const group = east.groups.find(({ movements = [] }) => movements.some((m) => m.link === link));
+    return { ...group, greens: east.programs?.[0]?.timetable?.greens[group?.id ?? ''] };
+  };
+  const said = warnings.filter(({ place }) => place === 'east program a');
+  return {
+    timetable: east.programs?.[0]?.timetable,
+    lit,
+    said: said.map(({ message }) => message),
+  };
+};
+
+describe('the timetable of a program', () => {
+  test('has greens that end one after the other, and times in which all have red', async () => {
+    const { timetable, lit } = await eastWith([
+      [20, 'GGGrr'],
+      [3, 'GGyrr'],
+      [4, 'GGrrr'],
+      [3, 'yyrrr'],
+      [6, 'rrrrr'],
+      [10, 'rrrGr'],
+      [3, 'rrryr'],
+    ]);
+    expect(timetable?.cycleS).toBe(49);
+    expect(lit(0).greens).toEqual([{ fromS: 0, untilS: 27 }]);
+    expect(lit(2).greens).toEqual([{ fromS: 0, untilS: 20 }]);
+    expect(lit(3).greens).toEqual([{ fromS: 36, untilS: 46 }]);
+  });
+
+  test('has greens as short as the file, whose minimum they are', async () => {
+    const { lit } = await eastWith([
+      [2, 'GGGrr'],
+      [3, 'yyyrr'],
+      [9, 'rrrGr'],
+      [3, 'rrryr'],
+    ]);
+    expect(lit(0)).toMatchObject({ minGreenS: 2, greens: [{ fromS: 0, untilS: 2 }] });
+    expect(lit(3)).toMatchObject({ minGreenS: 5 });
+  });
+
+  test('but not shorter than a minimum that the file states, or the operator', async () => {
+    const list: Phase[] = [
+      [6, 'GGGrr', 'minDur="8"'],
+      [3, 'yyyrr'],
+      [9, 'rrrGr', 'minDur="5"'],
+      [3, 'rrryr'],
+    ];
+    const { timetable, lit, said } = await eastWith(list, undefined, 'actuated');
+    expect(lit(0).minGreenS).toBe(8);
+    expect(timetable).toBeUndefined();
+    expect(said).toEqual([
+      'cannot be run to the second, because N-r1 is green for 6 s, less than its minimum of 8 s; its stages are run instead',
+    ]);
+    expect((await eastWith(list, { minGreenS: 7 })).timetable).toBeUndefined();
+  });
+
+  test('takes an amber that the file lacks from the red after a green, or else from the green', async () => {
+    const { timetable, lit, said } = await eastWith([
+      [20, 'GGGrr'],
+      [5, 'rrrrr'],
+      [20, 'rrrGr'],
+    ]);
+    expect(timetable?.cycleS).toBe(45);
+    expect(lit(0)).toMatchObject({ amberS: 3, greens: [{ fromS: 0, untilS: 20 }] });
+    expect(lit(3)).toMatchObject({ amberS: 3, greens: [{ fromS: 25, untilS: 42 }] });
+    expect(said).toEqual([
+      'has no yellow after the green of N-r1, N-r2, W-l; the lamps show amber',
+    ]);
+  });
+
+  test('has a longer amber only where the operator wants none of another length', async () => {
+    const list: Phase[] = [
+      [20, 'GGGrr'],
+      [5, 'yyyrr'],
+      [20, 'rrrGr'],
+      [3, 'rrryr'],
+    ];
+    const file = await eastWith(list);
+    expect(file.lit(0)).toMatchObject({ amberS: 5, greens: [{ untilS: 20 }] });
+    const shorter = await eastWith(list, { asFiled: true, amberS: 2 });
+    expect(shorter.lit(0)).toMatchObject({ amberS: 2, greens: [{ fromS: 0, untilS: 20 }] });
+    const longer = await eastWith(list, { amberS: 6 });
+    expect(longer.lit(0)).toMatchObject({ amberS: 6, greens: [{ fromS: 0, untilS: 19 }] });
+    expect(longer.timetable?.cycleS).toBe(48);
+  });
+
+  test('gives people the time to walk across, and ends their green early enough', async () => {
+    const list: Phase[] = [
+      [20, 'GGGrr'],
+      [3, 'yyyrr'],
+      [15, 'rrrGr'],
+      [3, 'rrrrr'],
+    ];
+    expect((await eastWith(list)).lit(3)).toMatchObject({ amberS: 3, greens: [{ untilS: 38 }] });
+    const { timetable, lit } = await eastWith(list, {});
+    expect(lit(3)).toMatchObject({ amberS: 8, minGreenS: 5, greens: [{ fromS: 23, untilS: 33 }] });
+    expect(timetable?.cycleS).toBe(41);
+  });
+});

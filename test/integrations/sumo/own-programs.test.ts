@@ -1,0 +1,94 @@
+/**
+ * Proves how SUMO's own programs are timed for comparisons: with the same changes as all other
+ * controls.
+ */
+import { expect, test } from 'vitest';
+import { type OwnTimes, ownProgramsFile } from '../../../integrations/sumo/own-programs.ts';
+import type { SumoPhase } from '../../../integrations/sumo/signal-programs.ts';
+
+const phase = (durationS: number, state: string): SumoPhase => ({ durationS, state });
+
+/** The phases of two streets, of which the second has a permissive turn that continues. */
+const phasesBy = (times: OwnTimes, phases = plain): string[] => {
+  const program = { light: 'a&b', id: '0', type: 'static', offsetS: 7, phases };
+  const file = ownProgramsFile({ programs: [program] }, times);
+  const rows = file.matchAll(/<phase duration="([^"]*)" state="([^"]*)"(.*)\/>/g);
+  return [...rows].map(([, seconds, state, bounds]) => `${seconds} ${state}${bounds}`);
+};
+const plain = [phase(30, 'GGr'), phase(4, 'yyr'), phase(20, 'rgG'), phase(4, 'ryy')];
+
+test('greens are timed as in the network, and every yellow as requested', () => {
+  expect(phasesBy({ control: 'sumo-fixed' })).toEqual(['30 GGr', '4 yyr', '20 rgG', '4 ryy']);
+  expect(phasesBy({ control: 'sumo-fixed', amberS: 3 })).toEqual([
+    '30 GGr',
+    '3 yyr',
+    '20 rgG',
+    '3 ryy',
+  ]);
+});
+
+test('greens that SUMO ends by gaps get its bounds, and changes get none', () => {
+  const bounds = 'minDur="5" maxDur="50"';
+  expect(phasesBy({ control: 'sumo-actuated' })).toEqual([
+    `30 GGr ${bounds}`,
+    '4 yyr',
+    `20 rgG ${bounds}`,
+    '4 ryy',
+  ]);
+});
+
+test('red clearance comes between a yellow and the next green, and is taken from that green', () => {
+  const goesOn = [phase(30, 'GGr'), phase(4, 'Gyr'), phase(20, 'GrG'), phase(4, 'yry')];
+  expect(phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, goesOn)).toEqual([
+    '1 rrr',
+    '29 GGr',
+    '4 Gyr',
+    '1 Grr',
+    '19 GrG',
+    '4 yry',
+  ]);
+});
+
+test('a turn that becomes protected waits for the clearance too, and SUMO’s bounds apply to the green alone', () => {
+  const filter = [phase(30, 'GrG'), phase(4, 'gry'), phase(3, 'Grr'), phase(4, 'yrr')];
+  expect(phasesBy({ control: 'sumo-actuated', redClearanceS: 2 }, filter)).toEqual([
+    '2 rrr',
+    '28 GrG minDur="5" maxDur="50"',
+    '4 gry',
+    '2 grr',
+    '3 Grr minDur="5" maxDur="50"',
+    '4 yrr',
+  ]);
+});
+
+test('a red that the network already has between them is kept', () => {
+  const cleared = [phase(30, 'GGr'), phase(4, 'yyr'), phase(2, 'rrr'), phase(20, 'rgG')];
+  const shown = phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, cleared);
+  expect(shown).toEqual(['30 GGr', '4 yyr', '2 rrr', '20 rgG']);
+});
+
+test('phases of rings run side by side, each with its change', () => {
+  const ring = (name: string, state: string) => ({
+    ...phase(20, state),
+    nema: { name, yellowS: 3, redS: 1, gapS: 2 },
+  });
+  const params = new Map([
+    ['ring1', '0,2,0,4'],
+    ['ring2', '0,6,0,8'],
+  ]);
+  const phases = [ring('2', 'Grr'), ring('4', 'rrG'), ring('6', 'rGr'), ring('8', 'rrG')];
+  const program = { light: 'a', id: '0', type: 'NEMA', offsetS: 0, params, phases };
+  const file = ownProgramsFile({ programs: [program] }, { control: 'sumo-fixed' });
+  const shown = [...file.matchAll(/duration="(\d+)" state="(\w+)"/g)].map(([, s, state]) => [
+    s,
+    state,
+  ]);
+  expect(shown).toEqual([
+    ['20', 'GGr'],
+    ['3', 'yyr'],
+    ['1', 'rrr'],
+    ['20', 'rrG'],
+    ['3', 'rry'],
+    ['1', 'rrr'],
+  ]);
+});

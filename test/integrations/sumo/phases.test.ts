@@ -1,0 +1,67 @@
+/** Proves how phases in which foes are green together are made safe. */
+import { expect, test } from 'vitest';
+import type { Light } from '../../../integrations/sumo/import/lights.ts';
+import { phasesInForce } from '../../../integrations/sumo/import/phases.ts';
+
+/** A light whose signals go in these directions. A pair is a foe, and its first signal yields. */
+const light = (directions: string, pairs: readonly string[], states: readonly string[]): Light => ({
+  id: 'here',
+  position: [0, 0],
+  signals: [...directions].map((direction, link) => ({
+    link,
+    kind: 'vehicle',
+    movements: [
+      {
+        from: `in${link}`,
+        fromLane: 0,
+        to: `out${link}`,
+        toLane: 0,
+        signal: { light: 'here', link },
+        direction,
+        hasPriority: true,
+      },
+    ],
+  })),
+  programs: [
+    {
+      light: 'here',
+      id: '0',
+      type: 'static',
+      offsetS: 0,
+      phases: states.map((state) => ({ durationS: 10, state })),
+    },
+  ],
+  relation: (a, b) => ({
+    isFoe: pairs.includes(`${a} ${b}`) || pairs.includes(`${b} ${a}`),
+    isMerge: false,
+    mustYield: pairs.includes(`${a} ${b}`),
+    isSettled: a !== b || pairs.includes(`${a} ${a}`),
+  }),
+});
+
+const letterOf = (isPermissive: boolean | undefined): string => {
+  if (isPermissive === undefined) return 'r';
+  return isPermissive ? 'g' : 'G';
+};
+
+/** What each phase lights: protected, permissive or not. */
+const shown = (given: Light) =>
+  phasesInForce(given).phases.map(({ lit }) =>
+    given.signals.map(({ link }) => letterOf(lit.get(link))).join(''),
+  );
+
+test('a right turn that is always green yields in every stage, and costs none', () => {
+  // 0 turns right into the street on which 1 goes straight on.
+  expect(shown(light('rss', ['0 1'], ['GGr', 'GrG']))).toEqual(['gGr', 'grG']);
+});
+
+test('a signal whose vehicles turn across people that it lights too is permissive', () => {
+  expect(shown(light('rs', ['0 0'], ['GG', 'rG']))).toEqual(['gG', 'rG']);
+});
+
+test('of others that meet, the one that meets most is left out of the stage', () => {
+  const given = light('lsss', ['0 1', '0 2'], ['GGGr', 'GrrG']);
+  expect(shown(given)).toEqual(['rGGr', 'GrrG']);
+  expect(phasesInForce(given)).toMatchObject({ isWhole: true });
+  expect(phasesInForce(light('lsss', ['0 1', '0 2'], ['GGGr']))).toMatchObject({ isWhole: false });
+});

@@ -1,0 +1,80 @@
+/** Proves which signal program of several is imported: the one that SUMO runs. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { importText, twoLights } from './read-fixture.ts';
+
+const EAST = 'phase duration="25" state="GGGrr"';
+const phases = (greenS: number) =>
+  `<phase duration="${greenS}" state="GGGrr"/><phase duration="3" state="yyyrr"/>` +
+  '<phase duration="9" state="rrrGr"/><phase duration="8" state="rrrrr"/>';
+const program = (id: string, greenS: number) =>
+  `<tlLogic id="east" type="static" programID="${id}" offset="4">${phases(greenS)}</tlLogic>`;
+
+/** The programs of `east`, with its additional file. */
+const withAdditional = async (content: string, beginS = 0) =>
+  (await imported(content, beginS)).district.intersections[1]?.programs;
+
+const imported = async (content: string, beginS: number) => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-programs-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'net.xml'), twoLights);
+  writeFileSync(join(folder, 'tls.xml'), `<additional>${content}</additional>`);
+  const input = '<net-file value="net.xml"/><additional-files value="tls.xml"/>';
+  const file = join(folder, 'a.sumocfg');
+  writeFileSync(
+    file,
+    `<configuration><input>${input}</input><time><begin value="${beginS}"/></time></configuration>`,
+  );
+  const { roads } = await readScenario(file);
+  return importNetwork(roads, { name: 'test' });
+};
+
+test('of two programs in a network, the last one is imported', async () => {
+  const text = twoLights.replace('</net>', `${program('new', 40)}</net>`);
+  expect(text).toContain(EAST);
+  const { district } = await importText(text);
+  expect(district.intersections[1]?.programs).toMatchObject([
+    { id: 'new', offsetS: 4, steps: [{ greenS: 40 }, { greenS: 9 }] },
+  ]);
+});
+
+test('a program of an additional file replaces that of the network', async () => {
+  expect(await withAdditional(program('engineers', 33))).toMatchObject([
+    { id: 'engineers', offsetS: 4, steps: [{ greenS: 33 }, { greenS: 9 }] },
+  ]);
+});
+
+test('an additional file can change the offset alone', async () => {
+  expect(await withAdditional('<tlLogic id="east" programID="0" offset="12"/>')).toMatchObject([
+    { id: '0', offsetS: 12, steps: [{ greenS: 25 }, { greenS: 10 }] },
+  ]);
+});
+
+test.each([
+  [0, 'night', 130],
+  [129, 'night', 130],
+  [130, 'day', 330],
+  [500, 'night', undefined],
+])(
+  'of programs that change by time, the one at %d s is imported: %s',
+  async (beginS, id, nextS) => {
+    const waut =
+      '<WAUT id="w" refTime="30" startProg="night"><wautSwitch time="100" to="day"/>' +
+      '<wautSwitch time="300" to="night"/></WAUT><wautJunction wautID="w" junctionID="east"/>';
+    const made = await imported(program('night', 33) + program('day', 40) + waut, beginS);
+    expect(made.district.intersections[1]?.programs).toMatchObject([{ id }]);
+    const message = `WAUT w switches its program at ${nextS} s, which is not followed`;
+    expect(made.warnings.filter(({ place }) => place === 'east')).toEqual(
+      nextS === undefined ? [] : [{ place: 'east', message }],
+    );
+  },
+);
+
+test('an offset may count from the beginning of the simulation', async () => {
+  const text = program('a', 33).replace('offset="4"', 'offset="begin"');
+  expect(await withAdditional(text, 70)).toMatchObject([{ id: 'a', offsetS: 70 }]);
+});

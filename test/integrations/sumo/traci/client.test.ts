@@ -1,0 +1,155 @@
+/**
+ * Proves how the client handles answers, silence and the end of a connection, over a pipe that the
+ * test controls.
+ */
+import { expect, onTestFinished, test } from 'vitest';
+import { type PipeListener, TraciClient } from '../../../../integrations/sumo/traci/client.ts';
+import { get, setTrafficLight } from '../../../../integrations/sumo/traci/commands.ts';
+import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/frames.ts';
+import { trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
+import { bytesOf, clock, hexOf, recorded } from './recorded-answers.ts';
+
+/** A client, and the far end of its pipe. */
+const connected = (answerMsMax?: number) => {
+  const sent: string[] = [];
+  const reader = new MessageReader();
+  let listener: PipeListener | undefined;
+  let isEnded = false;
+  const client = new TraciClient({
+    open: (hears) => {
+      listener = hears;
+      return {
+        write: (bytes) => reader.read(bytes, (message) => sent.push(hexOf(message))),
+        end: () => {
+          isEnded = true;
+        },
+      };
+    },
+    ...(answerMsMax !== undefined && { answerMsMax }),
+  });
+  const answer = (hex: string) => listener?.received(messageOf([bytesOf(hex)]));
+  onTestFinished(() => void client.close().catch(() => undefined));
+  return {
+    client,
+    sent,
+    answer,
+    hear: (bytes: Uint8Array) => listener?.received(bytes),
+    end: (why: string) => listener?.ended(why),
+    isEnded: () => isEnded,
+  };
+};
+
+const turn = () => new Promise((resolve) => setImmediate(resolve));
+
+test('begins with the version and then its order', async () => {
+  const { client, sent, answer } = connected();
+  const greeting = client.greet(3);
+  expect(sent).toEqual(['0200']);
+  answer(recorded.version.answer);
+  await turn();
+  expect(sent).toEqual(['0200', '060300000003']);
+  answer(recorded.order.answer);
+  expect(await greeting).toEqual({ api: 20, software: 'SUMO 1.15.0' });
+});
+
+test('rejects a SUMO that is too old, and ends the connection', async () => {
+  const { client, answer, isEnded } = connected();
+  const greeting = client.greet();
+  answer('07000000000000 0a00 00000013 00000000');
+  await expect(greeting).rejects.toMatchObject({ fault: 'version' });
+  expect(isEnded()).toBe(true);
+});
+
+test('matches answers to requests in order, in pieces of any size', async () => {
+  const { client, hear } = connected();
+  const state = client.askAll(recorded.refused.commands);
+  const links = client.ask(get(trafficLight, 'controlledLinks', 'C'));
+  const stream = [recorded.refused, recorded.links].flatMap(({ answer }) => [
+    ...messageOf([bytesOf(answer)]),
+  ]);
+  for (const byte of stream) hear(Uint8Array.of(byte));
+  expect(await links).toHaveLength(12);
+  expect((await state)[1]).toEqual({ value: 'oooOOooooOOo' });
+});
+
+test('a rejected command fails its own request only', async () => {
+  const { client, answer } = connected();
+  const asked = client.askAll(recorded.refused.commands);
+  answer(recorded.refused.answer);
+  expect(await asked).toMatchObject([{ refused: { fault: 'refused' } }, { value: 'oooOOooooOOo' }]);
+  const alone = client.ask(get(trafficLight, 'state', 'nobody'));
+  answer(recorded.refused.answer.split('\n')[0] ?? '');
+  await expect(alone).rejects.toMatchObject({ fault: 'refused' });
+});
+
+test('a step travels in one message with the commands before it', async () => {
+  const { client, sent, answer } = connected();
+  const step = client.step([setTrafficLight('nobody', 'state', 'r')], 26);
+  expect(sent).toEqual([
+    '13c220' + '000000066e6f626f6479' + '0c0000000172' + '0a02403a000000000000',
+  ]);
+  answer(`0ac2ff000000036e6f6e ${recorded.step.answer}`);
+  const seen = await step;
+  expect(seen.refused.map(({ message }) => message)).toEqual([
+    'set traffic light nobody, state: non',
+  ]);
+  expect(clock.in(seen).get('')?.timeS).toBe(26);
+});
+
+test.each([
+  ['cut off', '0703000000'],
+  ['to another command', '07030000000000'],
+])('an answer that is %s ends the connection, for all requests', async (_, hex) => {
+  const { client, answer, isEnded } = connected();
+  const outcomes = Promise.allSettled([client.step(), client.step()]);
+  answer(hex);
+  for (const outcome of await outcomes) {
+    expect(outcome).toMatchObject({ status: 'rejected', reason: { fault: 'malformed' } });
+  }
+  expect(isEnded()).toBe(true);
+  await expect(client.step()).rejects.toMatchObject({ fault: 'malformed' });
+});
+
+test('an impossible message ends the connection', async () => {
+  const { client, hear, isEnded } = connected();
+  const step = client.step();
+  hear(bytesOf('00000001'));
+  await expect(step).rejects.toMatchObject({ fault: 'malformed' });
+  expect(isEnded()).toBe(true);
+});
+
+test('an answer without a request ends the connection', async () => {
+  const { client, answer, isEnded } = connected();
+  answer(recorded.order.answer);
+  expect(isEnded()).toBe(true);
+  await expect(client.step()).rejects.toMatchObject({ fault: 'malformed' });
+});
+
+test('silence ends the connection, with the name of the pending command', async () => {
+  const { client, isEnded } = connected(20);
+  await expect(client.step()).rejects.toMatchObject({
+    fault: 'late',
+    message: 'step: no answer in 20 ms',
+  });
+  expect(isEnded()).toBe(true);
+});
+
+test('an end from outside rejects pending requests with its reason', async () => {
+  const { client, end } = connected();
+  const step = client.step();
+  end('SUMO ended with code 1');
+  await expect(step).rejects.toMatchObject({ fault: 'closed', message: 'SUMO ended with code 1' });
+});
+
+test('closing reports whether SUMO confirmed it', async () => {
+  const taken = connected();
+  const closing = taken.client.close();
+  expect(taken.sent).toEqual(['027f']);
+  taken.answer('077f0000000000');
+  expect(await closing).toBe(true);
+  expect(taken.isEnded()).toBe(true);
+
+  const gone = connected();
+  gone.end('gone');
+  expect(await gone.client.close()).toBe(false);
+});

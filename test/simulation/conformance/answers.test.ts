@@ -1,0 +1,171 @@
+/** The comparison of answers accepts what the protocol leaves open, and nothing else. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import type { Heard, Message, Send } from '../../../protocol/cluster/event.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import { faultOf } from '../../../simulation/conformance/answers.ts';
+import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';
+import type { ReceivedMessage } from '../../../simulation/conformance/recorder.ts';
+import { ReferenceNode } from '../../../simulation/conformance/reference-node.ts';
+import { type Requirement, requirements } from '../../../simulation/conformance/requirements.ts';
+import { Verdicts } from '../../../simulation/conformance/verdicts.ts';
+
+const peers = { a: { id: 'a' } as FakePeer, b: { id: 'b' } as FakePeer };
+const header = { from: 'n1', group: 'g', incarnation: 1, bytes: 100, at: 5 };
+const said = (message: Message, peer: keyof typeof peers = 'a'): ReceivedMessage => ({
+  message: { ...message, ...header } as Heard,
+  counter: 1,
+  timestamp: 0,
+  via: 'one',
+  peer: peers[peer],
+});
+const send = (message: Message, to = 'a'): Send => ({ type: 'wire.send', to, message });
+
+const entry = { term: 1, command: { kind: 'preempt.clear' as const, id: 'p' } };
+const prepare: Message = {
+  type: 'replica.prepare',
+  term: 1,
+  prevIndex: 4,
+  prevTerm: 1,
+  entries: [entry, entry],
+  commit: 3,
+};
+const beat: Message = { type: 'detector.beat', term: 1, store: 's', index: 9, commit: 5 };
+const ack = (index: number, term = 1): Message => ({
+  type: 'replica.ack',
+  term,
+  store: 's1',
+  index,
+});
+const nack = (index: number): Message => ({ type: 'replica.nack', term: 1, index });
+const vote = (granted: boolean): Message => ({
+  type: 'election.vote',
+  term: 2,
+  store: 's1',
+  granted,
+  lastTerm: 1,
+  lastIndex: 6,
+});
+
+interface Row {
+  readonly asked?: Message;
+  readonly expected?: readonly Send[];
+  readonly received?: readonly ReceivedMessage[];
+  readonly hasJustRequestedEntries?: boolean;
+}
+const fault = ({
+  asked = prepare,
+  expected = [],
+  received = [],
+  hasJustRequestedEntries = false,
+}: Row) => faultOf({ asked, expected, received, hasJustRequestedEntries });
+
+describe('an exchange is correct', () => {
+  test.each<[string, Row]>([
+    ['if no answer is expected and none comes', {}],
+    [
+      'if the answer is equal, in any order of fields',
+      { expected: [send(vote(true))], received: [said(vote(true))] },
+    ],
+    [
+      'if the answer comes twice',
+      { expected: [send(ack(8))], received: [said(ack(8)), said(ack(8))] },
+    ],
+    [
+      'if it acknowledges less than matches, but everything that was sent',
+      { expected: [send(ack(8))], received: [said(ack(6))] },
+    ],
+    [
+      'if the node has just requested missing entries',
+      { expected: [send(nack(3))], hasJustRequestedEntries: true },
+    ],
+    [
+      'if after a heartbeat it requests entries from its commit index on',
+      { asked: beat, expected: [send(nack(7))], received: [said(nack(5))] },
+    ],
+  ])('%s', (_, row) => {
+    expect(fault(row)).toBe(undefined);
+  });
+});
+
+describe('an exchange is wrong', () => {
+  test.each<[string, Row, RegExp]>([
+    [
+      'if no answer comes',
+      { expected: [send(ack(6))] },
+      /it said nothing; the machines say replica.ack/,
+    ],
+    [
+      'if an answer comes that is not expected',
+      { received: [said(ack(6))] },
+      /index 6.* to a; the machines say nothing/,
+    ],
+    [
+      'if the answer goes to another peer',
+      { expected: [send(ack(6))], received: [said(ack(6), 'b')] },
+      /to b; .* to a/,
+    ],
+    [
+      'if the answer is the opposite',
+      { expected: [send(vote(false))], received: [said(vote(true))] },
+      /granted true.*granted false/,
+    ],
+    [
+      'if it acknowledges more than matches',
+      { expected: [send(ack(8))], received: [said(ack(9))] },
+      /index 9/,
+    ],
+    [
+      'if it acknowledges less than was sent',
+      { expected: [send(ack(8))], received: [said(ack(5))] },
+      /index 5/,
+    ],
+    [
+      'if the answer is from another term',
+      { expected: [send(ack(8))], received: [said(ack(8, 2))] },
+      /term 2/,
+    ],
+    [
+      'if after a gap it requests entries from the wrong index',
+      { expected: [send(nack(4))], received: [said(nack(3))] },
+      /index 3/,
+    ],
+  ])('%s', (_, row, words) => {
+    expect(fault(row)).toMatch(words);
+  });
+});
+
+test('the reference node answers as our machines do, and reports their state', () => {
+  const reference = new ReferenceNode({ id: 'n1', store: 's1', timing: lan(), group: 'g' });
+  const a = { id: 'a', incarnation: 1 };
+  expect(reference.status).toEqual({ term: 0, leader: null, index: 0, commit: 0 });
+  expect(reference.receive({ ...beat, leader: 'a' } as Message, a)).toMatchObject([
+    send({ type: 'replica.fetch', term: 1, index: 0, offset: 0 }),
+  ]);
+  expect(reference.status).toEqual({ term: 1, leader: 'a', index: 0, commit: 0 });
+  expect(reference.receive({ type: 'detector.probe', for: 'x' }, a)).toMatchObject([
+    send({ type: 'detector.alive', for: 'x' }),
+  ]);
+});
+
+test('a requirement that was broken once has failed, however often it was kept', () => {
+  const verdicts = new Verdicts();
+  verdicts.check('once', true, () => '');
+  verdicts.check('once', false, () => 'twice');
+  verdicts.check('once', false, () => 'again');
+  verdicts.skip('leaves', 'nobody stops it');
+  const of = (id: string) => verdicts.list().find((one) => one.id === id);
+  expect(of('once')).toMatchObject({ verdict: 'failed', times: 3, detail: 'twice' });
+  expect(of('leaves')).toMatchObject({ verdict: 'not asked', detail: 'nobody stops it' });
+  expect(of('again')).toMatchObject({ verdict: 'not reached', times: 0 });
+});
+
+test('every requirement names a place that exists in docs/protocol.md', () => {
+  const text = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
+  const life = text.slice(text.indexOf('\n## Life cycle\n'), text.indexOf('\n## Trying a node\n'));
+  for (const { section, step, message } of Object.values<Requirement>(requirements)) {
+    expect(text).toContain(`\n## ${section}\n`);
+    if (step !== undefined) expect(life).toContain(`\n${step}. **`);
+    if (message !== undefined) expect(text).toContain(`\n#### ${message}\n`);
+  }
+});

@@ -1,0 +1,56 @@
+/** Steps a machine by XState and compiled, and reports where they differ. */
+import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
+import { canonicalText } from '../../../simulation/canonical-text.ts';
+import { compiled } from '../../../simulation/stepper/compiled-machine.ts';
+
+interface Snapshot {
+  readonly status: string;
+  readonly value: unknown;
+  readonly context: unknown;
+  readonly _nodes: readonly { readonly id: string }[];
+  readonly tags: ReadonlySet<string>;
+}
+type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
+interface Action {
+  readonly type: string;
+  readonly params: unknown;
+}
+
+/** What a step did, as a text: the new snapshot, or the error, and the actions in their order. */
+const stepText = (transit: Transit, before: Snapshot, event: EventObject, scope: AnyActorScope) => {
+  const actions: unknown[] = [];
+  const actionExecutor = ({ type, params }: Action) => actions.push([type, params]);
+  const recording = { ...scope, actionExecutor } as unknown as AnyActorScope;
+  try {
+    const after = transit(before, event, recording);
+    const { status, value, context, _nodes, tags } = after;
+    const isSame = after === before;
+    const ids = _nodes.map(({ id }) => id);
+    return canonicalText([isSame, status, value, context, ids, [...tags], actions]);
+  } catch {
+    return canonicalText(['throws', actions]);
+  }
+};
+
+export interface Comparison {
+  steps: number;
+  readonly differences: { event: EventObject; state: unknown; byXState: string; ours: string }[];
+}
+
+/** Makes a compiled machine compare each of its steps with XState's. */
+export const compareSteps = (machine: AnyStateMachine, comparison: Comparison): AnyStateMachine => {
+  const made = compiled(machine);
+  const ours = made.transition as unknown as Transit;
+  const byXState = Object.getPrototypeOf(made).transition as Transit;
+  const transition: Transit = (before, event, scope) => {
+    const expected = stepText(byXState.bind(made), before, event, scope);
+    const actual = stepText(ours, before, event, scope);
+    comparison.steps += 1;
+    if (expected !== actual && comparison.differences.length < 10) {
+      const { value: state } = before;
+      comparison.differences.push({ event, state, byXState: expected, ours: actual });
+    }
+    return ours(before, event, scope);
+  };
+  return Object.assign(made, { transition });
+};

@@ -1,0 +1,29 @@
+/** Compiled machines do what XState does, also with charts that nobody would write. */
+import { expect, test } from 'vitest';
+import { createActor, SimulatedClock } from 'xstate';
+import { random } from '../../../simulation/district/random.ts';
+import { type Comparison, compareSteps } from './both-ways.ts';
+import { drawMachine, EVENTS } from './random-machines.ts';
+
+const MACHINES = 150;
+const EVENTS_EACH = 30;
+
+test(`${MACHINES} drawn machines answer ${EVENTS_EACH} events each as they do by XState`, () => {
+  const comparison: Comparison = { steps: 0, differences: [] };
+  const states = new Set<string>();
+  for (let seed = 1; seed <= MACHINES; seed += 1) {
+    const draw = random(seed, 'machine');
+    const clock = new SimulatedClock();
+    const actor = createActor(compareSteps(drawMachine(draw), comparison), { clock });
+    actor.subscribe({ error: () => {} });
+    actor.start();
+    for (let k = 0; k < EVENTS_EACH && actor.getSnapshot().status === 'active'; k += 1) {
+      actor.send({ type: draw.pick(EVENTS) });
+      if (draw.chance(0.2)) clock.increment(60);
+      states.add(`${seed} ${JSON.stringify(actor.getSnapshot().value)}`);
+    }
+    expect(comparison.differences, `seed ${seed}`).toEqual([]);
+  }
+  expect(comparison.steps).toBeGreaterThan(2_000);
+  expect(states.size).toBeGreaterThan(MACHINES);
+});

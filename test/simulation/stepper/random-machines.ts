@@ -1,0 +1,124 @@
+/**
+ * Draws machines from a seed that use every feature which compiled machines have, in combinations
+ * that nobody would write.
+ */
+import {
+  type AnyStateMachine,
+  and,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  not,
+  or,
+  raise,
+  stateIn,
+} from 'xstate';
+import type { Random } from '../../../simulation/district/random.ts';
+
+interface Context {
+  readonly count: number;
+}
+interface Given {
+  readonly context: Context;
+  readonly event: { readonly type: string };
+}
+
+/** The types of events that the machines may hear; they have no answer to the last one. */
+export const EVENTS = ['a', 'b', 'b.more', 'b.more.still', 'raised', 'unheard'] as const;
+const DESCRIPTORS = ['a', 'b', 'b.*', 'b.more', 'raised', '*'];
+const DEEPEST = 3;
+/** Drawn machines may go round for ever; both ways end that by an error. */
+const ROUNDS_MAX = 20;
+
+interface Drawn {
+  type?: 'parallel';
+  id: string;
+  initial?: string;
+  states?: Record<string, Drawn>;
+  on?: unknown;
+  entry?: unknown;
+  exit?: unknown;
+  tags?: readonly string[];
+  always?: unknown;
+  after?: unknown;
+}
+
+const isMultiple = ({ context }: Given, { of }: { of: number }) => context.count % of === 0;
+
+export const drawMachine = (draw: Random): AnyStateMachine => {
+  const all: Drawn[] = [];
+  const skeleton = (depth: number): Drawn => {
+    const state: Drawn = { id: `s${all.length}` };
+    all.push(state);
+    if (depth > 0 && (depth === DEEPEST || !draw.chance(0.6))) return state;
+    const keys = ['x', 'y', 'z'].slice(0, 2 + draw.below(2));
+    state.states = Object.fromEntries(keys.map((key) => [key, skeleton(depth + 1)]));
+    if (draw.chance(0.35)) state.type = 'parallel';
+    else state.initial = draw.pick(keys);
+    return state;
+  };
+  const root = skeleton(0);
+  const ids = all.slice(1).map(({ id }) => id);
+
+  const guard = (depth = 0): unknown => {
+    const simple = { type: 'isMultiple', params: { of: 2 + draw.below(3) } };
+    const part = () => guard(depth + 1) as never;
+    if (depth > 1 || draw.chance(0.5)) return simple;
+    return draw.pick([
+      () => and([part(), part()]),
+      () => or([part(), part()]),
+      () => not(part()),
+      () => stateIn(`#${draw.pick(ids)}`),
+      () => 'isOdd',
+    ])();
+  };
+  const action = (mayRaise: boolean): unknown =>
+    draw.pick([
+      ...(mayRaise ? [() => raise({ type: 'raised' } as never), () => 'several'] : []),
+      () => 'add',
+      () => ({ type: 'note', params: ({ context }: Given) => ({ seen: context.count }) }),
+      () => assign({ count: ({ context }: Given) => context.count + 2 } as never),
+      () => emit({ type: 'emitted', by: draw.below(100) } as never),
+      () =>
+        raise({ type: 'unheard' } as never, { id: 'later', delay: 1e6 + draw.below(9) } as never),
+    ])();
+  const actions = (mayRaise = false) =>
+    Array.from({ length: draw.below(3) }, () => action(mayRaise));
+  /** Only answers to events from outside raise others, or most machines would never rest. */
+  const transition = (descriptor = '') => ({
+    ...(draw.chance(0.8) && { target: `#${draw.pick(ids)}` }),
+    ...(draw.chance(0.3) && { reenter: true }),
+    ...(draw.chance(0.5) && { guard: guard() }),
+    actions: actions(descriptor.startsWith('b')),
+  });
+  for (const state of all) {
+    const heard = DESCRIPTORS.filter(() => draw.chance(0.3));
+    state.on = Object.fromEntries(
+      heard.map((name) => [
+        name,
+        draw.chance(0.1) ? undefined : [transition(name), transition(name)],
+      ]),
+    );
+    state.entry = actions();
+    state.exit = actions();
+    if (draw.chance(0.2)) state.tags = [`tag ${state.id}`];
+    if (draw.chance(0.2)) state.always = [{ ...transition(), guard: 'isOdd', actions: 'add' }];
+    if (draw.chance(0.2)) state.after = { 50: transition() };
+  }
+  return createMachine(
+    { ...root, context: { count: 0 }, options: { maxIterations: ROUNDS_MAX } } as never,
+    {
+      guards: { isMultiple, isOdd: ({ context }: Given) => context.count % 2 === 1 },
+      actions: {
+        add: assign(({ context }) => ({ count: (context as Context).count + 1 })),
+        several: enqueueActions(({ context, enqueue, check }) => {
+          if (check('isOdd' as never))
+            enqueue.assign({ count: (context as Context).count * 3 } as never);
+          enqueue({ type: 'note', params: { seen: 'several' } } as never);
+          enqueue.raise({ type: 'raised' } as never);
+        }),
+      },
+    } as never,
+  );
+};

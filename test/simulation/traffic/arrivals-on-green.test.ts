@@ -1,0 +1,31 @@
+/** Shows when vehicles count as arrived at their stop lines, as if nothing had held them up. */
+import { expect, test } from 'vitest';
+import { Arrivals } from '../../../simulation/traffic/arrivals-on-green.ts';
+
+const at = (vehicle: string, intersection: string, distanceM: number) => ({
+  vehicle,
+  intersection,
+  group: 'W-s',
+  distanceM,
+  speedMps: 10,
+});
+const arrivals = () => new Arrivals((_, group) => (group === 'W-s' ? 10 : 1));
+const seen = (...moments: readonly (readonly ReturnType<typeof at>[])[]) => {
+  const watch = arrivals();
+  moments.forEach((moment, k) => void watch.observe(k + 1, moment));
+  return watch.all.map(({ intersection, atS }) => `${intersection} ${atS}`);
+};
+
+test('a vehicle arrives by the speed limit from where it was detected, whatever holds it up after that', () => {
+  const queued = [at('a', 'x1', 180), at('a', 'x1', 110), at('a', 'x1', 108), at('a', 'x1', 2)];
+  expect(seen(...queued.map((one) => [one]))).toEqual(['x1 13']);
+});
+
+test('a vehicle that starts near the stop line is detected there', () => {
+  expect(seen([at('a', 'x1', 30)])).toEqual(['x1 4']);
+});
+
+test('a vehicle arrives once at each intersection, and again after it was elsewhere', () => {
+  const way = [at('a', 'x1', 50), at('a', 'x2', 300), at('a', 'x2', 100), at('a', 'x1', 100)];
+  expect(seen(...way.map((one) => [one]))).toEqual(['x1 6', 'x2 13', 'x1 14']);
+});

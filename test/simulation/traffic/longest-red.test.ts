@@ -1,0 +1,63 @@
+/** Shows which waits at red are counted, and who waits in line for longer than one red. */
+import { expect, test } from 'vitest';
+import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
+import { type Approaching, LongestRed } from '../../../simulation/traffic/longest-red.ts';
+import { PeopleWaits } from '../../../simulation/traffic/people-waits.ts';
+
+const at = (who: string, stands = true, group = 'a'): Approaching => ({
+  who,
+  intersection: 'x',
+  group,
+  stands,
+});
+
+/** Takes these road users for so many seconds under this lamp of group `a`. */
+const pass = (reds: LongestRed, seconds: number, lamp: Lamp, ...present: Approaching[]) => {
+  for (let second = 0; second < seconds; second += 1) {
+    reds.observe(present, () => ({ a: lamp, b: 'red' }), 1);
+  }
+};
+
+test('the longest red is the longest time without green while somebody stands there', () => {
+  const reds = new LongestRed();
+  pass(reds, 30, 'red');
+  pass(reds, 10, 'red', at('one'));
+  pass(reds, 5, 'amber', at('other'));
+  expect(reds).toMatchObject({ longestS: 15, place: 'x a' });
+  pass(reds, 40, 'green', at('one'));
+  pass(reds, 40, 'red', at('one', false));
+  expect(reds).toMatchObject({ longestS: 15, inLine: 0 });
+  pass(reds, 16, 'green', at('walker', true, 'b'));
+  expect(reds).toMatchObject({ longestS: 16, place: 'x b' });
+});
+
+test('whoever stands at a second red of the same signal waits in line, and counts once', () => {
+  const reds = new LongestRed();
+  const queue = [at('first'), at('last')] as const;
+  pass(reds, 20, 'red', ...queue);
+  pass(reds, 10, 'green', at('last', false));
+  expect(reds.inLine).toBe(0);
+  pass(reds, 20, 'red', at('last'), at('new'));
+  expect(reds).toMatchObject({ inLine: 1, longestInLineS: 50, inLinePlace: 'x a' });
+  pass(reds, 10, 'green', at('last', false));
+  pass(reds, 20, 'red', at('last'));
+  expect(reds).toMatchObject({ inLine: 1, longestInLineS: 80, longestS: 20 });
+});
+
+test('a way past the same signal later is another wait', () => {
+  const reds = new LongestRed();
+  pass(reds, 20, 'red', at('bus'));
+  pass(reds, 20, 'green');
+  pass(reds, 20, 'red', at('bus'));
+  expect(reds).toMatchObject({ inLine: 0, longestInLineS: 0 });
+});
+
+test('people wait at each crossing anew, and all their waits add up', () => {
+  const waits = new PeopleWaits();
+  const person = { person: 'p', intersection: 'x' };
+  for (let second = 0; second < 30; second += 1) {
+    waits.observe([{ ...person, group: second < 20 ? 'a' : 'b' }], 1);
+  }
+  waits.observe([], 1);
+  expect(waits).toMatchObject({ totalS: 30, longestS: 20 });
+});

@@ -1,0 +1,55 @@
+/**
+ * Forecasts of signals are compared with what the lamps then do. Unless something new happens, every
+ * change comes within the bounds that were stated before it.
+ */
+import { describe, expect, test } from 'vitest';
+import { CONTROLS, type Control } from '../../protocol/district/district.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import { sharedTown } from '../../simulation/district/shared-town.ts';
+import { town } from '../../simulation/district/town.ts';
+import {
+  isWithin,
+  type JudgedForecast,
+  judgeCity,
+} from '../../tools/bench/forecasts/judged-city.ts';
+
+const under = (control: Control): District => {
+  const plain = town(3);
+  return { ...plain, intersections: plain.intersections.map((one) => ({ ...one, control })) };
+};
+
+/** Forecasts that nothing new has overtaken, and those of them that were wrong. */
+const judge = (all: readonly JudgedForecast[]) => {
+  const known = all.filter(({ isOvertaken }) => !isOvertaken);
+  return { known, wrong: known.filter((one) => !isWithin(one)) };
+};
+
+describe('every change comes within its bounds, also after preemptions and failed nodes', () => {
+  const run = { seed: 21, minutes: 3, isTroubled: true };
+
+  test.each(CONTROLS)('under %s control with sensors', async (control) => {
+    const judged = await judgeCity({ ...run, district: under(control), isSensing: true });
+    const { known, wrong } = judge(judged);
+    expect(wrong).toEqual([]);
+    expect(known.length).toBeGreaterThan(200);
+  });
+
+  test('under a plan without sensors, and the bounds are a fifth of a second apart', async () => {
+    const calm = { ...run, isTroubled: false };
+    const judged = await judgeCity({ ...calm, district: under('coordinated'), isSensing: false });
+    const { known, wrong } = judge(judged);
+    expect(wrong).toEqual([]);
+    const widths = known.map(
+      ({ expected }) => (expected.latestMs ?? Infinity) - expected.earliestMs,
+    );
+    expect(widths.length).toBeGreaterThan(400);
+    expect(Math.max(...widths)).toBeLessThanOrEqual(300);
+  });
+
+  test('at an intersection that two nodes share', async () => {
+    const judged = await judgeCity({ ...run, district: sharedTown([2]), isSensing: false });
+    const { known, wrong } = judge(judged);
+    expect(wrong).toEqual([]);
+    expect(known.length).toBeGreaterThan(50);
+  });
+});

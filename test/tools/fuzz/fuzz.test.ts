@@ -1,0 +1,61 @@
+/**
+ * Feeds a million invalid messages and files to every reader. None may throw what it must not, and
+ * none may take long. fast-check draws the seeds, and prints the seed of a failure. Each seed makes
+ * many inputs, because drawing each one separately would cost more than reading it. `npm run fuzz`
+ * goes further, guided by code coverage.
+ *
+ * @module-tag long
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { mutant, randomFrom } from '../../../tools/fuzz/byte-mutator.ts';
+import { targets } from '../../../tools/fuzz/fuzz-targets.ts';
+
+const SEED = 20_261;
+/** Inputs for each seed. */
+const CASES = 500;
+/** The number of seeds for each target. Faster readers get more. */
+const RUNS: Record<string, number> = {
+  codec: 700,
+  envelope: 500,
+  frames: 600,
+  district: 10,
+  journal: 90,
+  traci: 100,
+  sumo: 20,
+};
+
+const folder = fileURLToPath(new URL('./corpus/', import.meta.url));
+const keptOf = (name: string): Uint8Array[] => {
+  const path = join(folder, name);
+  return existsSync(path)
+    ? readdirSync(path)
+        .sort()
+        .map((one) => readFileSync(join(path, one)))
+    : [];
+};
+
+test('there are at least a million inputs', () => {
+  expect(Object.keys(RUNS)).toEqual(targets.map(({ name }) => name));
+  const all = Object.values(RUNS).reduce((sum, runs) => sum + runs * CASES, 0);
+  expect(all).toBeGreaterThanOrEqual(1_000_000);
+});
+
+test.each(targets)(
+  '$name: any input is either read or rejected',
+  (target) => {
+    const corpus = [...target.corpus, ...keptOf(target.name)];
+    for (const bytes of corpus) target.run(bytes);
+    fc.assert(
+      fc.property(fc.integer(), (seed) => {
+        const random = randomFrom(seed);
+        for (let k = 0; k < CASES; k += 1) target.run(mutant(random, corpus));
+      }),
+      { seed: SEED, numRuns: RUNS[target.name] ?? 0 },
+    );
+  },
+  120_000,
+);

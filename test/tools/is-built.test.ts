@@ -1,0 +1,30 @@
+/** `npm start` builds when, and only when, what is built is missing, unfinished or old. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ROOT } from '../source-text.ts';
+
+/** Files, with the times of their last change. */
+const sources = { 'bin/a.ts': 1, 'package.json': 1, 'tsconfig.json': 1, 'vite.config.ts': 1 };
+const built = { ...sources, 'dist/library/greenwave.d.ts': 2, 'dist/page/centre.html': 3 };
+
+test.each<[string, Record<string, number>, boolean]>([
+  ['nothing was built', sources, false],
+  ['nothing has changed', built, true],
+  ['tests and pages have changed', { ...built, 'test/a.ts': 4, 'docs/a.md': 4 }, true],
+  ['a source has changed', { ...built, 'machines/deep/a.ts': 4 }, false],
+  ['a dependency has changed', { ...built, 'package-lock.json': 4 }, false],
+  ['a later build has failed', { ...built, 'dist/library/greenwave.d.ts': 4 }, false],
+])('when %s', (_, files, isBuilt) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'greenwave-built-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const [name, changedS] of Object.entries(files)) {
+    const file = join(cwd, name);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, '');
+    utimesSync(file, changedS, changedS);
+  }
+  expect(spawnSync('sh', [join(ROOT, 'tools/is-built.sh')], { cwd }).status === 0).toBe(isBuilt);
+});

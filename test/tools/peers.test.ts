@@ -1,0 +1,107 @@
+/**
+ * Tests how `npm run bench` reads what other systems and Linux tell, and what it says of systems that
+ * are not installed. It starts none of them.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { besidePeer, FigureTable, type Samples } from '../../tools/bench/figure-table.ts';
+import { bytesSentIn } from '../../tools/bench/peers/etcd.ts';
+import { isInstalled, missingText } from '../../tools/bench/peers/installed-peers.ts';
+import { bytesSentSince } from '../../tools/bench/peers/serf.ts';
+import { cpuMsIn, residentMBIn } from '../../tools/bench/processes/measured-process.ts';
+
+describe('of a process', () => {
+  test('the processor time includes that of the kernel, whatever the name of the program', () => {
+    const stat =
+      '71 (a) b (c) S 1 71 71 0 -1 4194560 3187 0 12 0 250 31 7 9 20 0 11 0 3050 1265 1992 184';
+    expect(cpuMsIn(stat)).toBe(2810);
+  });
+
+  test('the resident memory is read, not the most that it ever was', () => {
+    expect(residentMBIn('VmHWM:\t   90000 kB\nVmRSS:\t   50000 kB\nRssAnon:\t 400 kB\n')).toBe(
+      51.2,
+    );
+  });
+});
+
+test('the bytes that etcd sent to all its peers are added', () => {
+  const metrics = `# TYPE etcd_network_peer_sent_bytes_total counter
+etcd_network_peer_received_bytes_total{From="a"} 7
+etcd_network_peer_sent_bytes_total{To="a"} 1200
+etcd_network_peer_sent_bytes_total{To="b"} 1.5e+06
+`;
+  expect(bytesSentIn(metrics)).toBe(1_501_200);
+});
+
+test('the bytes that Serf sent before the measurement, and what it received, do not count', () => {
+  const line = (time: string, name: string, sum: string) =>
+    `[2026-12-24 ${time} +0000 UTC][C] 'serf-agent.memberlist.${name}': Count: 12 Min: 59.000 Sum: ${sum} LastUpdated: 2026-12-24 08:56:59.3 +0000 UTC m=+6.0`;
+  const lines = [
+    '    2026/12/24 08:56:53 [INFO] agent: joined: 1 nodes',
+    line('08:56:50', 'udp.sent', '9000.000'),
+    line('08:57:00', 'udp.sent', '1045.000'),
+    line('08:57:00', 'udp.received', '1045.000'),
+    line('08:57:10', 'udp.sent', '900.000'),
+    line('08:57:10', 'tcp.sent', '212.000'),
+  ];
+  expect(bytesSentSince(Date.parse('2026-12-24T08:57:00Z'), lines)).toBe(2157);
+});
+
+describe('the table', () => {
+  const samples: Samples<number> = new Map([
+    ['', [5, 7, 6]],
+    ['etcd', [3, 2, 4]],
+  ]);
+  const same = (value: number) => value;
+
+  test('has a row for each system, and a goal for this revision alone', () => {
+    const table = new FigureTable();
+    table.addEach(['commit', 'ms'], samples, same, besidePeer(samples, same, 'etcd', 2));
+    const [, , , ours, theirs] = table.text([]).split('\n');
+    expect(ours?.split('│').map((cell) => cell.trim())).toEqual([
+      '',
+      'commit',
+      'ms',
+      '3',
+      '6.0',
+      '7.0',
+      '7.0',
+      '6.0 (2 × etcd)',
+      '',
+    ]);
+    expect(theirs?.split('│').map((cell) => cell.trim())).toEqual([
+      '',
+      'commit (etcd)',
+      'ms',
+      '3',
+      '3.0',
+      '4.0',
+      '4.0',
+      '',
+      '',
+    ]);
+  });
+
+  test('has no goal beside a system that did not take part', () => {
+    expect(besidePeer(samples, same, 'Serf')).toBeUndefined();
+  });
+
+  test('ends with what is not installed, and how to install it', () => {
+    const rows = new FigureTable().text([missingText('Serf')]);
+    expect(rows).toContain('Serf is not installed: apt-get install --no-install-recommends serf');
+  });
+});
+
+test('a system is installed if its program can be run from a folder of PATH', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-path-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [empty, full] = [join(folder, 'empty'), join(folder, 'full')];
+  for (const one of [empty, full]) mkdirSync(one);
+  writeFileSync(join(full, 'serf'), '', { mode: 0o755 });
+  writeFileSync(join(empty, 'serf'), '', { mode: 0o644 });
+  expect(isInstalled('Serf', empty)).toBe(false);
+  expect(isInstalled('Serf', [empty, full].join(delimiter))).toBe(true);
+  expect(isInstalled('etcd', full)).toBe(false);
+});

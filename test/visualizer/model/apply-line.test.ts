@@ -1,0 +1,310 @@
+/** How single journal lines change the view of a district. */
+import { expect, test } from 'vitest';
+import { alarmRows } from '../../../protocol/alarm-rows.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { town } from '../../../simulation/district/town.ts';
+import { applyLine } from '../../../visualizer/model/apply-line.ts';
+import {
+  type DistrictView,
+  emptyView,
+  leaderOf,
+  NOTES_MAX,
+  roleOf,
+  standingOrders,
+} from '../../../visualizer/model/district-view.ts';
+import { lampsOf } from '../../../visualizer/model/inferred-lamps.ts';
+import { isCut } from '../../../visualizer/model/network-view.ts';
+import { simulateJournal } from '../simulated-journal.ts';
+
+const blank = (): DistrictView => {
+  const { name, intersections, links } = town(3);
+  return emptyView(name, { intersections, links });
+};
+const fact = (node: string, event: Fact, t = 1_000): JournalLine => ({
+  t,
+  node,
+  kind: 'fact',
+  event,
+});
+const after = (...lines: JournalLine[]): DistrictView => {
+  const district = blank();
+  for (const line of lines) applyLine(district, line);
+  return district;
+};
+const started = (node: string, t = 500): JournalLine => ({
+  t,
+  node,
+  kind: 'process',
+  standing: 'started',
+  pid: 42,
+});
+
+test('the journal of a city leads to one leader that all nodes follow, with all nodes in each view', async () => {
+  const { city, opening, lines } = await simulateJournal(3, 8_000);
+  const district = emptyView(opening.name, opening.streets);
+  for (const line of lines) applyLine(district, line);
+  expect([...district.nodes.values()].map(roleOf).sort()).toEqual(['backup', 'backup', 'leader']);
+  const leader = leaderOf(district);
+  for (const node of district.nodes.values()) {
+    expect(node.view.size).toBe(2);
+    expect(node.leader).toBe(leader?.node);
+    expect(node.commit).toBe(district.log.at(-1)?.index);
+    expect(node.incarnation).toBe(city.place(node.node).observed.incarnation);
+    expect(node.said.perSecond).toBeGreaterThan(100);
+    expect(node.boundMs).toBeDefined();
+  }
+  expect(district.log.map(({ index }) => index)).toEqual(district.log.map((_, k) => k + 1));
+  expect(district.voters).toHaveLength(3);
+  expect(district.intersections.get('x1')?.lamps).toBeDefined();
+});
+
+test('of two nodes that believe they lead, the one with the later term is the leader', () => {
+  const district = after(
+    fact('n1', { type: 'election.elected', leader: 'n1', term: 2 }),
+    started('n1'),
+    fact('n1', { type: 'election.elected', leader: 'n1', term: 2 }),
+    started('n2'),
+    fact('n2', { type: 'election.elected', leader: 'n2', term: 3 }),
+  );
+  expect(leaderOf(district)?.node).toBe('n2');
+  expect(roleOf(district.nodes.get('n1')!)).toBe('leader');
+});
+
+test('a follower’s line that arrives before the leader’s own shows the leader, but no former one', () => {
+  const candidate: JournalLine = {
+    t: 1_000,
+    node: 'n1',
+    kind: 'state',
+    machine: 'election',
+    value: { candidate: 'asking' },
+  };
+  const advanced = fact('n1', { type: 'election.advanced', term: 3 });
+  const elected = fact('n2', { type: 'election.elected', leader: 'n1', term: 3 });
+  expect(leaderOf(after(candidate, advanced, elected))?.node).toBe('n1');
+  expect(leaderOf(after(started('n1'), elected, advanced))?.node).toBe('n1');
+
+  const resigned = { ...candidate, value: { follower: 'leaderless' } };
+  const lost = fact('n1', { type: 'election.lost', term: 3, reason: 'no majority was heard' });
+  expect(leaderOf(after(candidate, advanced, resigned, lost, elected))).toBeUndefined();
+});
+
+test('a node that ended has no state, and starts with none', () => {
+  const led = fact('n1', { type: 'election.elected', leader: 'n1', term: 2 });
+  const ended: JournalLine = { t: 2_000, node: 'n1', kind: 'process', standing: 'ended' };
+  const down = after(started('n1'), led, ended);
+  expect(roleOf(down.nodes.get('n1')!)).toBe('down');
+  expect(down.nodes.get('n1')).toMatchObject({ term: 0, leader: undefined, pid: undefined });
+  const again = after(started('n1'), led, ended, started('n1', 3_000));
+  expect(roleOf(again.nodes.get('n1')!)).toBe('leaderless');
+});
+
+test('a stopped process counts as suspended until it writes to its journal', () => {
+  const stopped: JournalLine = { t: 2_000, node: 'n1', kind: 'process', standing: 'stopped' };
+  const said: JournalLine = {
+    t: 3_000,
+    node: 'n1',
+    kind: 'said',
+    type: 'detector.beat',
+    peer: 'all',
+    id: '1.1',
+    bytes: 100,
+  };
+  expect(after(started('n1'), stopped).nodes.get('n1')?.standing).toBe('stalled');
+  expect(after(started('n1'), stopped, said).nodes.get('n1')?.standing).toBe('up');
+});
+
+test('a suspicion is shown with its φ until it is cleared or the peer has left', () => {
+  const joined = fact('n1', {
+    type: 'membership.joined',
+    peer: 'n2',
+    peerIncarnation: 7,
+    store: 's',
+    host: 'h',
+    port: 1,
+  });
+  const reason = 'silent';
+  const suspected = fact('n1', { type: 'detector.suspected', peer: 'n2', reason, phi: 9.2 });
+  const seen = (...more: JournalLine[]) =>
+    after(joined, suspected, ...more)
+      .nodes.get('n1')
+      ?.view.get('n2');
+  expect(seen()?.suspected).toEqual({ phi: 9.2, reason });
+  expect(seen(fact('n1', { type: 'detector.cleared', peer: 'n2' }))?.suspected).toBeUndefined();
+  const left = fact('n1', { type: 'membership.left', peer: 'n2', how: 'failed', reason });
+  expect(seen(left)).toBeUndefined();
+});
+
+test('an observer’s report about a node replaces the node’s own journal', () => {
+  const seen: JournalLine = {
+    t: 1_000,
+    node: 'n1',
+    kind: 'seen',
+    by: 'watch',
+    standing: 'there',
+    term: 4,
+    leader: 'n1',
+    commit: 9,
+    phi: 0.4,
+  };
+  const district = after(seen);
+  expect(leaderOf(district)).toMatchObject({ node: 'n1', term: 4, commit: 9, phi: 0.4 });
+  const gone = after(seen, { t: 2_000, node: 'n1', kind: 'seen', by: 'watch', standing: 'gone' });
+  expect(roleOf(gone.nodes.get('n1')!)).toBe('down');
+});
+
+test('an intersection that is admitted later appears with its links', () => {
+  const [first, second] = town(2).intersections;
+  const district = emptyView('town', { intersections: [first!], links: [] });
+  applyLine(
+    district,
+    fact('n1', {
+      type: 'replica.committed',
+      index: 5,
+      term: 1,
+      command: {
+        kind: 'district.admit',
+        node: 'n2',
+        store: 's',
+        intersection: second!,
+        links: [{ from: 'x1', to: 'x2', lengthM: 300, speedMps: 14 }],
+      },
+    }),
+  );
+  expect(district.streets.intersections.map(({ id }) => id)).toEqual(['x1', 'x2']);
+  expect(district.streets.links).toHaveLength(1);
+  expect(district.nodes.get('n2')?.intersection).toBe('x2');
+});
+
+test('the same report of several nodes is one note with a count', () => {
+  const event: Fact = { type: 'election.elected', leader: 'n1', term: 2 };
+  const district = after(fact('n1', event), fact('n2', event, 1_020), fact('n3', event, 1_030));
+  expect(district.notes).toEqual([
+    { t: 1_000, kind: 'election', text: 'n1 leads in term 2', by: 3 },
+  ]);
+});
+
+test('the oldest notes are dropped beyond the limit', () => {
+  const district = blank();
+  for (let k = 0; k < 2 * NOTES_MAX; k += 1) {
+    applyLine(district, { t: k, node: 'n1', kind: 'error', message: `trouble ${k}` });
+  }
+  expect(district.notes).toHaveLength(NOTES_MAX);
+  expect(district.notes.at(-1)?.text).toContain(`trouble ${2 * NOTES_MAX - 1}`);
+});
+
+test('a cut separates two nodes in both directions, a partition all nodes of different sides', () => {
+  const { network } = after({ t: 1, node: 'city', kind: 'error', message: 'cut n1 → n2' });
+  expect(isCut(network, 'n2', 'n1')).toBe(true);
+  expect(isCut(network, 'n1', 'n3')).toBe(false);
+  const parted = after({ t: 1, node: 'city', kind: 'error', message: 'partition n1+n2' }).network;
+  expect(isCut(parted, 'n1', 'n2')).toBe(false);
+  expect(isCut(parted, 'n2', 'n3')).toBe(true);
+});
+
+test('a line of a node outside the district changes no node', () => {
+  const district = after(fact('stranger', { type: 'election.elected', leader: 'n1', term: 2 }));
+  expect([...district.nodes.keys()]).toEqual(['n1', 'n2', 'n3']);
+});
+
+test('without a lamp driver’s journal, lamps are inferred from the stage of the node', () => {
+  const district = after({
+    t: 1_000,
+    node: 'n1',
+    kind: 'seen',
+    by: 'watch',
+    standing: 'there',
+    stage: 'ns',
+    mode: 'coordinated',
+  });
+  const [first, second] = district.streets.intersections;
+  expect(lampsOf(district, first!)).toEqual({
+    lamps: { NS: 'green', EW: 'red', walk: 'green' },
+    isTold: true,
+  });
+  expect(lampsOf(district, second!)).toEqual({ lamps: undefined, isTold: false });
+  // The stage that was green before the lamps began to flash by order is not green any more.
+  const flashing = after({
+    t: 1_000,
+    node: 'n1',
+    kind: 'seen',
+    by: 'watch',
+    standing: 'there',
+    stage: 'ns',
+    mode: 'flash',
+  });
+  expect(lampsOf(flashing, first!)).toEqual({
+    lamps: { NS: 'flashingAmber', EW: 'flashingAmber', walk: 'dark' },
+    isTold: true,
+  });
+  applyLine(district, {
+    t: 2_000,
+    node: 'n1',
+    kind: 'lamps',
+    intersection: 'x1',
+    lamps: { NS: 'amber' },
+  });
+  expect(lampsOf(district, first!)).toEqual({ lamps: { NS: 'amber' }, isTold: false });
+});
+
+test('the last transition of a machine is kept until its process ends', () => {
+  const state = (value: string, t: number): JournalLine => ({
+    ...({ t, node: 'n1', kind: 'state', machine: 'election', value } as const),
+  });
+  const stepOf = ({ nodes }: DistrictView) => nodes.get('n1')?.steps['election'];
+  const district = after(state('follower', 1_000));
+  expect(stepOf(district)).toBeUndefined();
+  applyLine(district, state('leader', 2_000));
+  expect(stepOf(district)).toEqual({ atMs: 2_000, from: 'follower' });
+  applyLine(district, started('n1', 3_000));
+  expect(stepOf(district)).toBeUndefined();
+});
+
+test('alarms stand until they end, or the process that raised them does', () => {
+  const raised = (node: string, about: string): JournalLine => ({
+    t: 1_000,
+    node,
+    kind: 'alarm',
+    standing: 'raised',
+    alarm: 'nodeLost',
+    about,
+  });
+  const lines = [raised('n1', 'n9'), raised('n2', 'n9'), raised('n1', 'n8')];
+  const ended = { ...raised('n1', 'n8'), standing: 'ended' } as JournalLine;
+  const killed: JournalLine = { t: 2_000, node: 'n2', kind: 'process', standing: 'ended' };
+  const { alarms } = after(...lines, ended, killed);
+  expect(alarms).toEqual([{ node: 'n1', alarm: 'nodeLost', about: 'n9', sinceMs: 1_000 }]);
+});
+
+test('in a simulated city, the others raise an alarm when a node is killed', async () => {
+  const { city, opening, lines } = await simulateJournal(3, 8_000);
+  city.kill('n2');
+  await city.run(16_000);
+  const district = emptyView(opening.name, opening.streets);
+  for (const line of lines) applyLine(district, line);
+  expect(alarmRows(district.alarms)).toMatchObject([
+    { alarm: 'nodeLost', about: 'n2', nodes: ['n1', 'n3'] },
+  ]);
+});
+
+test('orders stand until their end or another order, and an older snapshot changes none', () => {
+  const given = (index: number, order: Partial<Order>) =>
+    fact('n1', {
+      type: 'replica.committed',
+      index,
+      term: 1,
+      command: { kind: 'order.give', intersection: 'x1', order: 'flash', ...order },
+    });
+  const sensor = { order: 'sensor', of: 'e1', on: true, untilMs: 5_000 } as const;
+  const district = after(given(1, {}), given(2, sensor), given(1, { order: 'dark' }));
+  const standing = () => standingOrders(district).map(({ order }) => order);
+  expect(standing()).toEqual(['flash', 'sensor']);
+  const state = { voters: [], members: [] };
+  applyLine(district, fact('n2', { type: 'replica.restored', index: 1, term: 1, state }, 5_000));
+  expect(standing()).toEqual(['flash']);
+  const command = { kind: 'order.end', intersection: 'x1' } as const;
+  applyLine(district, fact('n1', { type: 'replica.committed', index: 3, term: 1, command }));
+  expect(standing()).toEqual([]);
+  expect(district.notes.map(({ text }) => text)).toContain('x1: sensor e1 occupied by order');
+});

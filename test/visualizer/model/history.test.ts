@@ -1,0 +1,135 @@
+/** A journal of any length can be viewed at any instant. */
+import { expect, test } from 'vitest';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { leaderOf, outermost, roleOf } from '../../../visualizer/model/district-view.ts';
+import { History } from '../../../visualizer/model/history.ts';
+import { viewOf } from '../../../visualizer/model/snapshot.ts';
+import { simulateJournal, viewAt } from '../simulated-journal.ts';
+
+/** Five nodes. Their leader is killed at 12 s and restarted at 20 s. */
+let killed = '';
+const story = await simulateJournal(5, 30_000, (city) => {
+  city.at(12_000, () => {
+    const leads = (id: string) => outermost(city.place(id).stateOf('election')?.value) === 'leader';
+    killed = city.running().find(leads) ?? '';
+    city.kill(killed);
+  });
+  city.at(20_000, () => city.restart(killed));
+});
+
+const instants = Array.from({ length: 60 }, (_, k) => (k * 7919) % 30_000);
+
+const historyOf = (options?: ConstructorParameters<typeof History>[1]) => {
+  const history = new History(story.opening, options);
+  history.append(story.lines);
+  return history;
+};
+
+test('the view at any instant is the result of all lines up to it, in whatever order instants are viewed', () => {
+  const history = historyOf({ segmentLines: 100 });
+  for (const atMs of [...instants, ...[...instants].sort((a, b) => a - b)]) {
+    expect(history.at(atMs)).toEqual(viewAt(story, atMs));
+  }
+});
+
+test('rewinding shows the former leader, and the present the new one', () => {
+  const history = historyOf();
+  expect(leaderOf(history.at(11_900))?.node).toBe(killed);
+  const now = history.at(history.lastMs);
+  expect(leaderOf(now)?.node).not.toBe(killed);
+  expect(leaderOf(now)?.term).toBeGreaterThan(leaderOf(history.at(11_900))?.term ?? 9);
+  expect(roleOf(history.at(13_000).nodes.get(killed)!)).toBe('down');
+  expect(roleOf(now.nodes.get(killed)!)).toBe('backup');
+});
+
+test('a view does not change when another instant is viewed', () => {
+  const history = historyOf({ segmentLines: 200 });
+  const early = history.at(5_000);
+  const copy = structuredClone(early);
+  history.at(9_000);
+  history.at(30_000);
+  expect(early).toEqual(copy);
+});
+
+test('the oldest lines are dropped beyond the limit, and the rest shows the same as before', () => {
+  const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
+  expect(history.count).toBeLessThanOrEqual(1_100);
+  expect(history.count + history.dropped).toBe(story.lines.length);
+  expect(history.firstMs).toBeGreaterThan(10_000);
+  for (const atMs of instants.filter((at) => at >= history.firstMs)) {
+    expect(history.at(atMs)).toEqual(viewAt(story, atMs));
+  }
+  // Before the first kept line, only its keyframe is known.
+  expect(history.at(0).t).toBeLessThanOrEqual(history.firstMs);
+});
+
+test('a history that is sent as JSON shows the same to its receiver', () => {
+  const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
+  const handed = new History(JSON.parse(JSON.stringify(history.opening())));
+  expect(handed.firstMs).toBe(history.firstMs);
+  for (const atMs of instants.filter((at) => at >= history.firstMs)) {
+    expect(handed.at(atMs)).toEqual(history.at(atMs));
+  }
+});
+
+test('a line out of order counts from the time of the line before it', () => {
+  const history = new History(story.opening);
+  const lamps = (t: number, lamp: 'green' | 'red'): JournalLine => ({
+    t,
+    node: 'n1',
+    kind: 'lamps',
+    intersection: 'x1',
+    lamps: { NS: lamp },
+  });
+  history.append([lamps(100, 'green'), lamps(90, 'red'), lamps(110, 'green')]);
+  expect(history.at(99).intersections.get('x1')?.lamps).toBeUndefined();
+  expect(history.at(100).intersections.get('x1')?.lamps).toEqual({ NS: 'red' });
+  expect(history.lastMs).toBe(110);
+});
+
+test('the view at the time of a note contains what the note reports, also when its line arrived late', () => {
+  const history = new History(story.opening);
+  const said: JournalLine = { t: 120, node: 'n2', kind: 'error', message: 'something' };
+  const event = { type: 'election.elected', leader: 'n1', term: 1 } as const;
+  const state = {
+    t: 100,
+    node: 'n1',
+    kind: 'state',
+    machine: 'election',
+    value: 'leader',
+  } as const;
+  history.append([said, state, { t: 100, node: 'n1', kind: 'fact', event }]);
+  const note = history.at(1_000).notes.find(({ kind }) => kind === 'election');
+  expect(leaderOf(history.at(note?.t ?? 0))?.node).toBe('n1');
+});
+
+test('lines between two instants are returned oldest first, and only the last ones beyond a limit', () => {
+  const history = historyOf({ segmentLines: 50 });
+  const expected = story.lines.filter(({ t }) => t > 2_000 && t <= 2_500);
+  expect(history.between(2_000, 2_500)).toEqual(expected);
+  expect(history.between(2_000, 2_500, 7)).toEqual(expected.slice(-7));
+  expect(history.between(40_000, 50_000)).toEqual([]);
+});
+
+test('the next and the previous line of a kind are found', () => {
+  const history = historyOf({ segmentLines: 50 });
+  const isLamps = ({ kind }: JournalLine) => kind === 'lamps';
+  const times = [...new Set(story.lines.filter(isLamps).map(({ t }) => t))];
+  const walked: number[] = [];
+  for (let at = history.timeOf(isLamps, -1); at !== undefined; at = history.timeOf(isLamps, at)) {
+    walked.push(at);
+  }
+  expect(walked).toEqual(times);
+  const back: number[] = [];
+  const before = (fromMs: number) => history.timeOf(isLamps, fromMs, true);
+  for (let at = before(30_001); at !== undefined; at = before(at)) back.push(at);
+  expect(back).toEqual(times.toReversed());
+});
+
+test('before the first line everything is unknown', () => {
+  const district = viewOf(story.opening);
+  expect(district.nodes.size).toBe(5);
+  expect([...district.nodes.values()].map(roleOf)).toEqual(Array(5).fill('unknown'));
+  expect(leaderOf(district)).toBeUndefined();
+  expect(new History(story.opening).at(1_000)).toEqual(district);
+});

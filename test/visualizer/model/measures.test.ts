@@ -1,0 +1,133 @@
+/** The measures of an approach: tables of small cases, and the approaches of a crossroads. */
+import { describe, expect, test } from 'vitest';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { town } from '../../../simulation/district/town.ts';
+import { History } from '../../../visualizer/model/history.ts';
+import { measuresOf } from '../../../visualizer/model/measures/approach-measures.ts';
+import { type Approach, approachesOf } from '../../../visualizer/model/measures/approaches.ts';
+import { reasonOf } from '../../../visualizer/model/measures/green-ends.ts';
+import { Passages } from '../../../visualizer/model/measures/passages.ts';
+import type { Span } from '../../../visualizer/model/time-space/lamp-strip.ts';
+
+const span = { fromMs: 0, toMs: 100_000 };
+const greens: readonly Span[] = [
+  { fromMs: 5_000, toMs: 10_000 },
+  { fromMs: 30_000, toMs: 50_000 },
+];
+const passage = (arrivalS: number, leftS?: number) => ({
+  arrivalMs: arrivalS * 1000,
+  leftMs: leftS === undefined ? undefined : leftS * 1000,
+});
+
+describe('arrivals', () => {
+  test.each([
+    ['before the first green ended belong to no cycle', 7, []],
+    ['are on red between two greens', 20, [{ atMs: 20e3, inCycleMs: 10e3, isOnGreen: false }]],
+    ['are on green from its first moment', 30, [{ atMs: 30e3, inCycleMs: 20e3, isOnGreen: true }]],
+    ['are on red from its end', 50, [{ atMs: 50e3, inCycleMs: 0, isOnGreen: false }]],
+  ])('%s', (_, atS, expected) => {
+    expect(measuresOf(greens, [passage(atS)], span).arrivals).toEqual(expected);
+  });
+
+  test('on green are counted among all', () => {
+    const some = [12, 20, 31, 40, 60].map((atS) => passage(atS));
+    expect(measuresOf(greens, some, span).onGreen).toBeCloseTo(2 / 5);
+    expect(measuresOf(greens, [], span).onGreen).toBeUndefined();
+  });
+});
+
+test('delay is averaged over those who have left, by the minute in which they arrived', () => {
+  const some = [passage(10, 30), passage(20, 19), passage(70, 75), passage(80)];
+  const { delays, meanDelayS } = measuresOf(greens, some, span);
+  expect(delays).toEqual([
+    { atMs: 0, meanS: 10 },
+    { atMs: 60_000, meanS: 5 },
+  ]);
+  expect(meanDelayS).toBeCloseTo(25 / 3);
+});
+
+describe('a green', () => {
+  const ends = [
+    { atMs: 12_000, reason: 'gapOut' as const },
+    { atMs: 50_000, reason: 'maxOut' as const },
+  ];
+
+  test.each([
+    [10_000, 'gapOut'],
+    [12_000, 'gapOut'],
+    [12_001, undefined],
+    [49_000, 'maxOut'],
+    [51_000, undefined],
+  ] as const)('that ended at %i ms did so for what was told soon after: %s', (endMs, reason) => {
+    expect(reasonOf(ends, endMs)).toBe(reason);
+  });
+});
+
+describe('a vehicle', () => {
+  const approach: Approach = { name: '', groups: [], lanes: [4], lengthM: 200, speedMps: 10 };
+  const approaches = [approach];
+  /** Each second, the lane and the place of vehicle 7 in metres. */
+  const historyOf = (places: readonly (readonly [lane: number, m: number])[]) =>
+    new History({
+      name: 'town',
+      streets: { intersections: [], links: [] },
+      lines: places.map(([lane, m], k): JournalLine => {
+        const counts = { perHour: 0, inside: 0, queue: 0, outside: 0, came: 0, left: 0 };
+        const vehicles = [7, lane, m * 10];
+        return { t: (k + 1) * 1000, node: 'traffic', kind: 'traffic', ...counts, vehicles };
+      }),
+    });
+
+  test('arrives when it would be at the stop line by the speed limit, and leaves with its road', () => {
+    const history = historyOf([
+      [4, 50],
+      [4, 100],
+      [4, 190],
+      [4, 200],
+      [5, 3],
+    ]);
+    // 100 m before the line after two seconds.
+    const passed = [[{ arrivalMs: 12_000, leftMs: 4_500 }]];
+    expect(new Passages().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(passed);
+  });
+
+  test('is read once, however often the diagram goes on', () => {
+    const history = historyOf([
+      [4, 100],
+      [4, 190],
+      [4, 200],
+      [5, 3],
+    ]);
+    const passages = new Passages();
+    for (let toMs = 1000; toMs < 9_000; toMs += 500)
+      passages.read(history, approaches, { fromMs: 0, toMs });
+    expect(passages.read(history, approaches, { fromMs: 0, toMs: 9_000 })[0]).toHaveLength(1);
+    expect(passages.read(history, approaches, { fromMs: 12_000, toMs: 13_000 })[0]).toEqual([]);
+  });
+});
+
+describe('the approaches', () => {
+  const streets = town(2);
+  const [here] = streets.intersections;
+  if (!here) throw new Error('no intersection');
+  const neighbour = streets.intersections[1]?.id ?? '';
+
+  test('are the roads that end here, clockwise, with the groups that straight traffic obeys', () => {
+    const roads = [
+      { to: here.id, towards: [-1, 0] as [number, number], lengthM: 200, lanes: [0] },
+      { from: neighbour, to: here.id, lengthM: 300, lanes: [1, 2] },
+      { to: here.id, towards: [0, 1] as [number, number], lengthM: 200, lanes: [3] },
+      { from: here.id, to: neighbour, lengthM: 300, lanes: [4, 5] },
+    ];
+    expect(approachesOf(streets, roads, here)).toMatchObject([
+      { name: 'from the north', groups: ['NS'], lanes: [3] },
+      { name: `from the east (${neighbour})`, groups: ['EW'], lanes: [1, 2] },
+      { name: 'from the west', groups: ['EW'], lanes: [0] },
+    ]);
+  });
+
+  test('are the signal groups of vehicles where the journal has no roads', () => {
+    const names = approachesOf(streets, undefined, here).map(({ name }) => name);
+    expect(names).toEqual(['signal group NS', 'signal group EW']);
+  });
+});

@@ -1,0 +1,178 @@
+/**
+ * Measures what the admission of messages costs: accepted datagrams, with and without keys, beside
+ * rejected ones. All kinds take turns within one run, so that their ratios can be compared.
+ * Rejections are logged once a second only.
+ */
+
+import { nothingStored } from '../../actors/storage.ts';
+import { Admission } from '../../actors/wire/admission.ts';
+import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
+import { RejectionLog } from '../../actors/wire/rejection-log.ts';
+import type { NodeInput } from '../../machines/node.ts';
+import { decode, encode } from '../../protocol/cluster/codec.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { Keyring, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
+import type { Origin } from '../../transport/transport.ts';
+
+/**
+ * Datagrams in a turn. They are few, because a busy machine takes the processor away within
+ * milliseconds.
+ */
+const COUNT = 50;
+const TURNS = 600;
+/** Turns at the beginning that only warm up the compiler. */
+const WARM = 150;
+
+export interface AdmissionCost {
+  readonly what: string;
+  readonly isRejected: boolean;
+  readonly hasKeys: boolean;
+  /** The cost of one datagram in each turn. In microseconds. */
+  readonly values: readonly number[];
+}
+
+const input: NodeInput = {
+  id: 'n1',
+  incarnation: 1,
+  outbids: 0,
+  store: 's1',
+  district: 'town',
+  contract: { timing: lan(), discovery: discoveryDefault },
+  filed: lan(),
+  versions: [1, 1],
+  expect: 1,
+  isObserver: false,
+  intersection: null,
+  links: [],
+  filedPlans: [],
+  stored: nothingStored,
+};
+
+const keySet = (byte: number): KeySet => ({
+  district: [{ secret: new Uint8Array(SECRET_BYTES).fill(byte), isSealing: true }],
+});
+const ours = new Keyring('town', keySet(1));
+const theirs = new Keyring('town', keySet(2));
+const byConnection: Origin = { via: 'one', host: '10.0.0.2' };
+const byAll: Origin = { via: 'all', host: '10.0.0.2' };
+
+let counter = 0;
+const bytesOf = (payload: object = {}): Uint8Array => {
+  counter += 1;
+  const sender = { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 1 };
+  // An acknowledgement: other nodes wait for these, so they are accepted at any rate at which they
+  // can be sent.
+  const ack: Message = { type: 'replica.ack', term: 1, store: 's2', index: 0 };
+  return encode({ ...ack, ...payload } as Message, sender);
+};
+const changed = (text: string, by: string) => {
+  const bytes = Buffer.from(bytesOf()).toString().replace(text, by);
+  return new TextEncoder().encode(bytes);
+};
+const forged = () => {
+  const bytes = ours.seal(bytesOf(), 'node');
+  bytes[20] = 0x7a;
+  return bytes;
+};
+const broken = (at: number, by: number) => {
+  const bytes = bytesOf();
+  bytes[at < 0 ? bytes.length + at : at] = by;
+  return bytes;
+};
+/**
+ * After invalid JSON the decoder examines the next eight messages more closely. One invalid
+ * message in nine costs most, because it comes just when that has ended.
+ */
+const sometimesBroken = () => (counter % 9 === 0 ? broken(-2, 0x41) : bytesOf());
+const again = ours.seal(bytesOf(), 'node');
+
+/** The kinds of datagrams. They are made anew for each turn. */
+const kinds: readonly (Omit<AdmissionCost, 'values'> & { readonly make: () => Uint8Array })[] = [
+  { what: 'heard', isRejected: false, hasKeys: false, make: () => bytesOf() },
+  { what: 'no JSON', isRejected: true, hasKeys: false, make: () => bytesOf().fill(0x41, 3, 9) },
+  { what: 'no JSON at its end', isRejected: true, hasKeys: false, make: () => broken(-2, 0x41) },
+  { what: 'no JSON now and then', isRejected: true, hasKeys: false, make: sometimesBroken },
+  { what: 'no UTF-8', isRejected: true, hasKeys: false, make: () => broken(12, 0xff) },
+  {
+    what: 'too deep',
+    isRejected: true,
+    hasKeys: false,
+    make: () => changed('"index":0', `"index":${'['.repeat(40)}${']'.repeat(40)}`),
+  },
+  {
+    what: 'prototype',
+    isRejected: true,
+    hasKeys: false,
+    make: () => changed('"index":0', '"__proto__":{}'),
+  },
+  {
+    what: 'malformed header',
+    isRejected: true,
+    hasKeys: false,
+    make: () => changed('"incarnation":1', '"incarnation":-1'),
+  },
+  {
+    what: 'unknown type',
+    isRejected: true,
+    hasKeys: false,
+    make: () => changed('replica.ack', 'xstate.stop'),
+  },
+  {
+    what: 'malformed payload',
+    isRejected: true,
+    hasKeys: false,
+    make: () => bytesOf({ term: -1 }),
+  },
+  { what: 'term ahead', isRejected: true, hasKeys: false, make: () => bytesOf({ term: 2 ** 50 }) },
+  { what: 'heard', isRejected: false, hasKeys: true, make: () => ours.seal(bytesOf(), 'node') },
+  { what: 'unsealed', isRejected: true, hasKeys: true, make: () => bytesOf() },
+  {
+    what: 'unknown key',
+    isRejected: true,
+    hasKeys: true,
+    make: () => theirs.seal(bytesOf(), 'node'),
+  },
+  { what: 'forged', isRejected: true, hasKeys: true, make: forged },
+  { what: 'said again', isRejected: true, hasKeys: true, make: () => again },
+];
+
+const admissionWith = (hasKeys: boolean): Admission => {
+  const clock = { now: () => performance.now(), setTimeout: () => 0, clearTimeout: () => {} };
+  const rejections = new RejectionLog({ now: clock.now, report: () => {} });
+  const proof = new FreshnessChallenge({
+    district: 'town',
+    clock,
+    nonce: () => ours.nonce(),
+    send: () => {},
+    announcement: () => undefined,
+  });
+  const keyed = hasKeys ? { seal: ours, proof } : undefined;
+  const repeated = () => {};
+  const { now } = clock;
+  const logEnd = () => 0;
+  const gate = new Admission({ node: input, decode, rejections, keyed, now, logEnd, repeated });
+  gate.group = 'g';
+  // The sender has to be known, so that its multicast messages are accepted too.
+  gate.admit(hasKeys ? ours.seal(bytesOf(), 'node') : bytesOf(), byConnection);
+  gate.joined('n2', 1);
+  return gate;
+};
+
+export const admissionCosts = (turns = TURNS): AdmissionCost[] => {
+  const values = kinds.map((): number[] => []);
+  const gates = kinds.map(({ hasKeys }) => admissionWith(hasKeys));
+  for (let turn = 0; turn < WARM + turns; turn += 1) {
+    for (let place = 0; place < kinds.length; place += 1) {
+      // Each turn begins with another kind, because garbage is collected at regular intervals.
+      const k = (place + turn * 7) % kinds.length;
+      const { make } = kinds[k] as (typeof kinds)[number];
+      const gate = gates[k] as Admission;
+      const all = Array.from({ length: COUNT }, make);
+      const startMs = performance.now();
+      for (const bytes of all) gate.admit(bytes, byAll);
+      if (turn >= WARM) values[k]?.push(((performance.now() - startMs) * 1000) / COUNT);
+    }
+  }
+  return kinds.map(({ make: _, ...kind }, k) => ({ ...kind, values: values[k] ?? [] }));
+};

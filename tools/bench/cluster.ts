@@ -1,0 +1,185 @@
+/**
+ * A cluster of benchmark nodes: starts their processes, waits until they have committed a plan, and
+ * kills nodes.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import type { DistrictFile } from '../../protocol/district/district.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
+import type { BenchNodeOptions, Order, Report } from './bench-node.ts';
+import { benchDistrict } from './processes/bench-district.ts';
+import type { Load, MeasuredCluster, Rest, RestingCluster } from './processes/measured-cluster.ts';
+import { newFolder, removeFolder } from './processes/scratch.ts';
+
+/** The folder of this revision's compiled modules. */
+const DIST = fileURLToPath(new URL('../..', import.meta.url));
+const WAIT_MS = 60_000;
+/** How long a node that was started again may take to be admitted. */
+const REJOIN_MS = 1500;
+
+export interface ClusterOptions {
+  readonly port: number;
+  readonly isDurable: boolean;
+  /** The inspector to which all nodes stream. */
+  readonly inspect?: string;
+  /** Where the revision was built that is measured. It is this one by default. */
+  readonly dist?: string;
+}
+
+/** What a node has taken since its start. */
+export interface NodeCost {
+  readonly cpuMicros: number;
+  readonly events: number;
+}
+
+export class Cluster implements MeasuredCluster, RestingCluster {
+  readonly #program: string;
+  readonly #inspect: string | undefined;
+  readonly #district: DistrictFile;
+  readonly #folder: string | undefined;
+  readonly #children = new Map<string, ChildProcess>();
+  readonly #reports = new EventEmitter();
+  leader = '';
+  term = 0;
+
+  constructor(count: number, { port, isDurable, inspect, dist = DIST }: ClusterOptions) {
+    this.#program = join(dist, 'bench/bench-node.js');
+    this.#inspect = inspect;
+    this.#district = benchDistrict(count, port);
+    this.#folder = isDurable ? newFolder(true) : undefined;
+    this.#reports.setMaxListeners(0);
+    for (const { node = '' } of this.#district.intersections) this.start(node);
+  }
+
+  start(id: string): void {
+    const data = this.#folder === undefined ? {} : { data: join(this.#folder, id) };
+    const inspect = this.#inspect === undefined ? {} : { inspect: this.#inspect };
+    const options: BenchNodeOptions = { id, district: this.#district, ...data, ...inspect };
+    const child = fork(this.#program, [JSON.stringify(options)]);
+    this.#children.set(id, child);
+    child.on('message', (report: Report) => {
+      if (report.kind === 'elected' && report.term >= this.term) {
+        this.leader = report.leader;
+        this.term = report.term;
+      }
+      this.#reports.emit('report', report);
+    });
+  }
+
+  /** Resolves with the first report that `is` accepts. */
+  report<K extends Report['kind']>(
+    kind: K,
+    is: (report: Extract<Report, { kind: K }>) => boolean = () => true,
+  ): Promise<Extract<Report, { kind: K }>> {
+    return new Promise((resolve, reject) => {
+      const limit = setTimeout(() => reject(new Error(`no report ${kind} came`)), WAIT_MS);
+      const hear = (report: Report) => {
+        if (report.kind !== kind || !is(report as Extract<Report, { kind: K }>)) return;
+        clearTimeout(limit);
+        this.#reports.off('report', hear);
+        resolve(report as Extract<Report, { kind: K }>);
+      };
+      this.#reports.on('report', hear);
+    });
+  }
+
+  /** Waits until a plan for all intersections is committed, because then every node is admitted. */
+  async agreed(): Promise<void> {
+    const count = this.#district.intersections.length;
+    await this.report('committed', ({ planned }) => planned === count);
+  }
+
+  /** A command of the load: a plan for every intersection. */
+  get plan(): Plan {
+    const splits = ['s', 't'].map((stage) => ({ stage, splitS: 20 }));
+    const intersections = this.#district.intersections.map(({ id }) => ({
+      id,
+      offsetS: 0,
+      splits,
+    }));
+    return { id: 'load', cycleS: 40, intersections };
+  }
+
+  order(id: string, order: Order): void {
+    this.#children.get(id)?.send(order);
+  }
+
+  kill(id: string): void {
+    this.#children.get(id)?.kill('SIGKILL');
+    this.#children.delete(id);
+  }
+
+  get ids(): string[] {
+    return [...this.#children.keys()];
+  }
+
+  load(count: number, inFlight: number): Promise<Load> {
+    const loaded = this.report('loaded');
+    this.order(this.leader, { kind: 'load', plan: this.plan, count, inFlight });
+    return loaded;
+  }
+
+  /** The costs of each node. */
+  async costs(): Promise<Map<string, NodeCost>> {
+    const costs = new Map<string, NodeCost>();
+    for (const id of this.ids) {
+      const report = this.report('cost', (cost) => cost.id === id);
+      this.order(id, { kind: 'cost' });
+      costs.set(id, await report);
+    }
+    return costs;
+  }
+
+  async cpuMicros(): Promise<number> {
+    return [...(await this.costs()).values()].reduce((sum, { cpuMicros }) => sum + cpuMicros, 0);
+  }
+
+  async replaceLeader(): Promise<number> {
+    const { leader: victim, term } = this;
+    const committed = this.report('committed', (report) => report.term > term);
+    const startMs = performance.now();
+    this.kill(victim);
+    await committed;
+    const gapMs = performance.now() - startMs;
+    this.start(victim);
+    await this.report('committed', ({ id }) => id === victim);
+    await wait(REJOIN_MS);
+    return gapMs;
+  }
+
+  async rest(seconds: number): Promise<Rest[]> {
+    const read = async () => ({ sent: await this.#bytesSent(), costs: await this.costs() });
+    const before = await read();
+    await wait(seconds * 1000);
+    const after = await read();
+    const backups = this.ids.filter((id) => id !== this.leader);
+    return backups.map((id) => {
+      const sent = (after.sent.get(id) ?? 0) - (before.sent.get(id) ?? 0);
+      const micros = (after.costs.get(id)?.cpuMicros ?? 0) - (before.costs.get(id)?.cpuMicros ?? 0);
+      return { bytesPerS: sent / seconds, cpuMsPerS: micros / 1000 / seconds };
+    });
+  }
+
+  /** The bytes that each node has sent since its start. */
+  async #bytesSent(): Promise<Map<string, number>> {
+    const sent = new Map<string, number>();
+    for (const id of this.ids) {
+      const report = this.report('bytes', (bytes) => bytes.id === id);
+      this.order(id, { kind: 'bytes' });
+      sent.set(id, (await report).said);
+    }
+    return sent;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(
+      [...this.#children.values()].map(
+        (child) => new Promise((resolve) => child.on('exit', resolve).kill('SIGKILL')),
+      ),
+    );
+    if (this.#folder !== undefined) removeFolder(this.#folder);
+  }
+}

@@ -1,0 +1,30 @@
+/** The smallest district in which a benchmark's nodes have something to agree on. */
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+
+const group = (id: string) => ({
+  id,
+  kind: 'vehicle' as const,
+  minGreenS: 5,
+  maxGreenS: 20,
+  amberS: 3,
+  redClearanceS: 1,
+});
+
+/** Each of `count` nodes has an intersection. They find each other through this port. */
+export const benchDistrict = (count: number, port: number): DistrictFile => ({
+  name: 'bench',
+  expect: count,
+  intersections: Array.from({ length: count }, (_, k) => ({
+    id: `x${k + 1}`,
+    node: `n${k + 1}`,
+    position: [k * 300, 0] as [number, number],
+    groups: [group('a'), group('b')],
+    conflicts: [['a', 'b'] as [string, string]],
+    yields: [],
+    stages: [
+      { id: 's', green: ['a'] },
+      { id: 't', green: ['b'] },
+    ],
+  })),
+  discovery: { port },
+});

@@ -1,0 +1,72 @@
+/**
+ * Measures how much faster than real time cities are simulated, in a process of their own. It counts
+ * processor time, so that a busy machine changes little.
+ */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { CITY_FLAGS } from '../../../cli/commands/simulate.ts';
+
+type Library = typeof import('../../../index.ts');
+
+/** Until then, a hundred nodes have founded their city, and nothing is left to agree on. */
+const FOUNDED_MS = 20_000;
+/** The length of a run, in virtual time. */
+const REST_MS = 10_000;
+const FAULTS_MS = 120_000;
+const RUNS = 5;
+
+export type CityKind = 'rest' | 'faults';
+
+/** Virtual seconds by seconds of processor time, of the revision that was built in `dist`. */
+export const citySpeeds = async (dist: string, kind: CityKind): Promise<number[]> => {
+  const library = join(dist, 'library/greenwave.js');
+  const program = new URL(import.meta.url);
+  const child = fork(program, [library, kind], { execArgv: CITY_FLAGS });
+  const speeds = once(child, 'message');
+  const failed = once(child, 'exit').then(() => {
+    throw new Error(`the simulation of ${library} failed`);
+  });
+  const [values] = (await Promise.race([speeds, failed])) as [number[]];
+  return values;
+};
+
+const cpuSeconds = () => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+};
+
+/** A hundred nodes to whom nothing happens. */
+const atRest = async ({ createCity, town }: Library): Promise<number[]> => {
+  const city = createCity({ seed: 1, district: town(100) });
+  city.start();
+  await city.run(FOUNDED_MS);
+  const speeds: number[] = [];
+  for (let run = 1; run <= RUNS; run += 1) {
+    const start = cpuSeconds();
+    await city.run(FOUNDED_MS + run * REST_MS);
+    speeds.push(REST_MS / 1000 / (cpuSeconds() - start));
+  }
+  return speeds;
+};
+
+/** Nine nodes with as many faults as `greenwave simulate` knows. */
+const withFaults = async ({ simulate }: Library): Promise<number[]> => {
+  const speeds: number[] = [];
+  // The first run only warms up the compiler.
+  for (let seed = 0; seed <= RUNS; seed += 1) {
+    const start = cpuSeconds();
+    const options = { seed, nodes: 9, durationMs: FAULTS_MS, faults: 'heavy' } as const;
+    const { virtualSeconds } = await simulate(options);
+    if (seed > 0) speeds.push(virtualSeconds / (cpuSeconds() - start));
+  }
+  return speeds;
+};
+
+const [, , library, kind] = process.argv;
+if (process.send && library !== undefined && (kind === 'rest' || kind === 'faults')) {
+  const loaded = (await import(pathToFileURL(library).href)) as Library;
+  process.send(await (kind === 'rest' ? atRest(loaded) : withFaults(loaded)));
+  process.disconnect();
+}

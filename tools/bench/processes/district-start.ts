@@ -1,0 +1,39 @@
+/** Measures how long `greenwave up` takes until all lamps are lit and a node leads. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { freePorts, newFolder, removeFolder } from './scratch.ts';
+
+const LIMIT_S = 30;
+
+/** Starts the shipped district of six on ports of its own. Red counts as lit. In milliseconds. */
+export const startDistrict = async (dist: string): Promise<number> => {
+  const folder = newFolder(true);
+  const file = join(folder, 'district.json');
+  const district = JSON.parse(readFileSync(shippedDistrict, 'utf8')) as DistrictFile;
+  const [port] = await freePorts(1);
+  writeFileSync(file, JSON.stringify({ ...district, name: 'bench', discovery: { port } }));
+  const dark = new Set(district.intersections.map(({ id }) => id));
+  const args = [join(dist, 'bin/greenwave.js'), 'up', file, '--json', '--for', `${LIMIT_S}`];
+  const startMs = performance.now();
+  const up = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  let isLed = false;
+  let tookMs: number | undefined;
+  createInterface({ input: up.stdout }).on('line', (text) => {
+    const line = JSON.parse(text) as JournalLine;
+    if (line.kind === 'lamps') dark.delete(line.intersection);
+    isLed ||= line.kind === 'fact' && line.event.type === 'election.elected';
+    if (!isLed || dark.size > 0 || tookMs !== undefined) return;
+    tookMs = performance.now() - startMs;
+    up.kill('SIGTERM');
+  });
+  await once(up, 'close');
+  removeFolder(folder);
+  if (tookMs === undefined) throw new Error(`greenwave up had no leader within ${LIMIT_S} s`);
+  return tookMs;
+};

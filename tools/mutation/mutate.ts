@@ -1,0 +1,62 @@
+/**
+ * `npm run mutants`: measures how many mutants of a machine its tests kill. There are two
+ * independent judges: the generated tests, and the tests that do not come from the machine. The
+ * exit code is 1 if the survivors differ from those listed in `survivors.ts`.
+ */
+import { Command } from 'commander';
+import { wholeNumber } from '../../cli/options/options.ts';
+import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { findSurvivors } from './judge.ts';
+import type { Mutation } from './mutations.ts';
+import { JUDGES, type Judge, mutationsOf, roundsOf, SUBJECTS, type Subject } from './subjects.ts';
+import { survivors, survivorsIn } from './survivors.ts';
+
+interface Options {
+  readonly jobs: number;
+  readonly judge?: Judge;
+}
+
+const program = new Command('mutants')
+  .argument('[machine...]', `of ${SUBJECTS.join(', ')}`, SUBJECTS)
+  .option('--jobs <count>', 'processes at once', wholeNumber(1, 64), 2)
+  .option('--judge <judge>', `only ${JUDGES.join(' or ')}`)
+  .action(async (machines: readonly Subject[], options: Options) => {
+    for (const machine of machines) {
+      for (const judge of JUDGES.filter((one) => one === (options.judge ?? one))) {
+        const mutations = mutationsOf(machine);
+        let alive = mutations;
+        for (const tests of roundsOf(judge, machine)) {
+          alive = await findSurvivors({ machine, mutations: alive, tests, jobs: options.jobs });
+          process.stderr.write(`${machine}: ${alive.length} live after ${tests.join(', ')}\n`);
+        }
+        report(machine, judge, { mutations, alive });
+      }
+    }
+  });
+
+interface Result {
+  readonly mutations: readonly Mutation[];
+  readonly alive: readonly Mutation[];
+}
+
+const print = (line: string) => process.stdout.write(`${line}\n`);
+
+const report = (machine: Subject, judge: Judge, { mutations, alive }: Result): void => {
+  const killed = mutations.length - alive.length;
+  const share = ((100 * killed) / mutations.length).toFixed(1);
+  print(`${machine}, ${judge}: ${killed} of ${mutations.length} killed (${share} %)`);
+  const known = new Set(survivorsIn(survivors[machine][judge]).alive);
+  for (const { line, name } of alive) {
+    const isNew = !known.delete(name);
+    print(
+      `  lives: ${fileOfMachine(machine)}:${line} ${name}${isNew ? ', which is not expected' : ''}`,
+    );
+    if (isNew) process.exitCode = 1;
+  }
+  for (const name of known) {
+    print(`  is killed, though it is said to live: ${name}`);
+    process.exitCode = 1;
+  }
+};
+
+await program.parseAsync();

@@ -1,0 +1,184 @@
+/**
+ * A journal that can be viewed at any instant. It is kept in segments, each with the view at its
+ * beginning (a keyframe). So looking back reads at most one segment, and not the whole journal. The
+ * oldest segments are dropped beyond a limit, so that a page can stay open for days.
+ *
+ * Lines of several processes arrive slightly out of order. A line counts from its own time or from
+ * that of the line before it, whichever is later. So a view that was shown never changes
+ * afterwards.
+ */
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { applyLine } from './apply-line.ts';
+import { copyOf, type DistrictView } from './district-view.ts';
+import { type Opening, snapshotOf, viewOf } from './snapshot.ts';
+
+/** How many lines are kept by default: about 100 MB, ten minutes of a hundred busy nodes. */
+export const LINES_MAX = 400_000;
+/** Lines of one segment: the most that looking back has to read. */
+export const SEGMENT_LINES = 2_000;
+
+interface Segment {
+  /** The view before the segment's first line. */
+  readonly keyframe: DistrictView;
+  readonly lines: JournalLine[];
+  /** The time from which each line counts; it never decreases. */
+  readonly times: number[];
+}
+
+export interface HistoryOptions {
+  readonly linesMax?: number;
+  readonly segmentLines?: number;
+}
+
+/** Where the last reading stopped, so that the next one can continue from there. */
+interface Cursor {
+  readonly segment: Segment;
+  readonly count: number;
+  readonly picture: DistrictView;
+}
+
+export class History {
+  readonly #linesMax: number;
+  readonly #segmentLines: number;
+  readonly #latest: DistrictView;
+  #segments: Segment[] = [];
+  #count = 0;
+  #dropped = 0;
+  #lastMs: number;
+  #cursor: Cursor | undefined;
+
+  constructor(
+    opening: Opening,
+    { linesMax = LINES_MAX, segmentLines = SEGMENT_LINES }: HistoryOptions = {},
+  ) {
+    this.#linesMax = linesMax;
+    this.#segmentLines = segmentLines;
+    this.#latest = viewOf(opening);
+    this.#lastMs = this.#latest.t;
+    this.append(opening.lines ?? []);
+  }
+
+  /** How many lines are kept. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** How many of the oldest lines were dropped. */
+  get dropped(): number {
+    return this.#dropped;
+  }
+
+  /** The oldest instant that can be viewed. */
+  get firstMs(): number {
+    return this.#segments[0]?.times[0] ?? this.#lastMs;
+  }
+
+  get lastMs(): number {
+    return this.#lastMs;
+  }
+
+  append(lines: readonly JournalLine[]): void {
+    for (const line of lines) this.#add(line);
+    while (this.#count > this.#linesMax && this.#segments.length > 1) {
+      const gone = this.#segments.shift()?.lines.length ?? 0;
+      this.#count -= gone;
+      this.#dropped += gone;
+    }
+  }
+
+  /** The view after all lines up to and including an instant. The caller may keep it. */
+  at(atMs: number): DistrictView {
+    if (atMs >= this.#lastMs) return copyOf(this.#latest);
+    const segment = this.#segmentAt(atMs);
+    if (!segment) return copyOf(this.#segments[0]?.keyframe ?? this.#latest);
+    const count = upTo(segment.times, atMs);
+    const near = this.#cursor;
+    const canGoOn = near?.segment === segment && near.count <= count;
+    const from: Cursor = canGoOn ? near : { segment, count: 0, picture: segment.keyframe };
+    const picture = copyOf(from.picture);
+    for (const line of segment.lines.slice(from.count, count)) applyLine(picture, line);
+    this.#cursor = { segment, count, picture };
+    return copyOf(picture);
+  }
+
+  /**
+   * The lines after `fromMs`, up to and including `untilMs`, oldest first. Of more than `limit`
+   * lines, the last ones.
+   */
+  between(fromMs: number, untilMs: number, limit = Number.POSITIVE_INFINITY): JournalLine[] {
+    const found: JournalLine[][] = [];
+    let count = 0;
+    for (let place = this.#segments.length - 1; place >= 0 && count < limit; place -= 1) {
+      const { lines, times } = this.#segments[place] as Segment;
+      const some = lines.slice(upTo(times, fromMs), upTo(times, untilMs));
+      count += some.length;
+      found.unshift(some);
+      if ((times[0] ?? 0) <= fromMs) break;
+    }
+    const all = found.flat();
+    return all.length > limit ? all.slice(-limit) : all;
+  }
+
+  /**
+   * The time of the next line after an instant that `is` accepts; with `isBack`, of the one before
+   * it.
+   */
+  timeOf(is: (line: JournalLine) => boolean, fromMs: number, isBack = false): number | undefined {
+    const start = this.#segments.findIndex(({ times }) => (times.at(-1) ?? 0) >= fromMs);
+    const first = start < 0 ? this.#segments.length - 1 : start;
+    const step = isBack ? -1 : 1;
+    for (let place = first; place >= 0 && place < this.#segments.length; place += step) {
+      const { lines, times } = this.#segments[place] as Segment;
+      const accepts = (k: number) =>
+        isBack
+          ? (times[k] as number) < fromMs && is(lines[k] as JournalLine)
+          : (times[k] as number) > fromMs && is(lines[k] as JournalLine);
+      const places = [...lines.keys()];
+      const found = isBack ? places.findLast(accepts) : places.find(accepts);
+      if (found !== undefined) return times[found];
+    }
+    return undefined;
+  }
+
+  /** Everything that is kept, to be saved or sent. Another history made from it shows the same. */
+  opening(): Opening {
+    const first = this.#segments[0];
+    const lines = this.#segments.flatMap((segment) => segment.lines);
+    return { ...snapshotOf(first?.keyframe ?? this.#latest), lines };
+  }
+
+  #add(line: JournalLine): void {
+    let segment = this.#segments.at(-1);
+    if (!segment || segment.lines.length >= this.#segmentLines) {
+      segment = { keyframe: copyOf(this.#latest), lines: [], times: [] };
+      this.#segments.push(segment);
+    }
+    this.#lastMs = Math.max(this.#lastMs, line.t);
+    segment.lines.push(line);
+    segment.times.push(this.#lastMs);
+    this.#count += 1;
+    applyLine(this.#latest, line);
+  }
+
+  /** The last segment that does not begin after an instant. */
+  #segmentAt(atMs: number): Segment | undefined {
+    let [low, high] = [0, this.#segments.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#segments[middle]?.times[0] ?? 0) <= atMs) low = middle + 1;
+      else high = middle;
+    }
+    return this.#segments[low - 1];
+  }
+}
+
+/** How many of the times are not after an instant. */
+const upTo = (times: readonly number[], atMs: number): number => {
+  let [low, high] = [0, times.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((times[middle] as number) <= atMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+};

@@ -1,0 +1,82 @@
+/**
+ * The approaches of an intersection: the streets on which traffic comes, with the signal groups that
+ * straight traffic obeys there. Where a journal has no roads, each group of vehicles stands alone.
+ */
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Streets } from '../district-view.ts';
+import { crossingsOf, direction, type Vector } from '../geometry.ts';
+import type { TrafficView } from '../traffic-view.ts';
+
+/** Heads belong to a street if they look along it within this angle. */
+const ALONG = Math.cos((50 * Math.PI) / 180);
+/** The speed limit where no link gives one: 50 km/h. In metres a second. */
+const SPEED_MPS = 13.9;
+
+export interface Approach {
+  readonly name: string;
+  readonly groups: readonly string[];
+  /** The numbers of its lanes in the journal's traffic lines; none where these are missing. */
+  readonly lanes: readonly number[];
+  readonly lengthM: number;
+  readonly speedMps: number;
+}
+
+export const approachesOf = (
+  { intersections, links }: Streets,
+  roads: TrafficView['roads'] | undefined,
+  intersection: Intersection,
+): Approach[] => {
+  const { id } = intersection;
+  const crossing = crossingsOf(intersections, links).find((one) => one.id === id);
+  const groupsFrom = (towards: Vector): string[] => {
+    const heads = (crossing?.heads ?? []).filter(
+      (head) => head.kind !== 'pedestrian' && !head.isLost && dot(head.towards, towards) > ALONG,
+    );
+    const straight = heads.filter(({ turns }) => /^$|s/.test(turns));
+    return [...new Set((straight.length > 0 ? straight : heads).map(({ group }) => group))];
+  };
+  const found = (roads ?? []).flatMap((road) => {
+    if (road.to !== id) return [];
+    const towards = originOf(road, intersections, intersection);
+    const groups = groupsFrom(towards);
+    if (groups.length === 0) return [];
+    const link = links.find(({ from, to }) => from === road.from && to === id);
+    const name = `from the ${compassOf(towards)}${road.from === undefined ? '' : ` (${road.from})`}`;
+    const { lanes, lengthM } = road;
+    return [{ towards, name, groups, lanes, lengthM, speedMps: link?.speedMps ?? SPEED_MPS }];
+  });
+  if (found.length > 0) {
+    return found
+      .sort((a, b) => clockwise(a.towards) - clockwise(b.towards))
+      .map(({ towards: _, ...approach }) => approach);
+  }
+  return intersection.groups
+    .filter(({ kind }) => kind !== 'pedestrian')
+    .map((group) => ({
+      name: `signal group ${group.id}`,
+      groups: [group.id],
+      lanes: [],
+      lengthM: 0,
+      speedMps: SPEED_MPS,
+    }));
+};
+
+/** Where the road's traffic comes from, as a unit vector from the intersection. */
+const originOf = (
+  { from, towards: [x, y] = [0, 0] }: TrafficView['roads'][number],
+  intersections: readonly Intersection[],
+  { position: [atX, atY] }: Intersection,
+): Vector => {
+  const neighbour = intersections.find(({ id }) => id === from)?.position;
+  if (!neighbour) return { x, y };
+  return direction({ x: atX, y: atY }, { x: neighbour[0], y: neighbour[1] });
+};
+
+const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
+
+/** From 0 in the north to 2π. */
+const clockwise = ({ x, y }: Vector): number => (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
+
+const WINDS = ['north', 'north-east', 'east', 'south-east', 'south', 'south-west', 'west'];
+const compassOf = (towards: Vector): string =>
+  WINDS[Math.round((clockwise(towards) * 4) / Math.PI) % 8] ?? 'north-west';

@@ -1,0 +1,85 @@
+/**
+ * When vehicles came to the stop lines of an intersection, and when they passed them. A vehicle
+ * arrives when it would reach the stop line if nothing held it up, as by a detector upstream that
+ * knows the speed limit (Day et al. 2014). Each call continues where the last one stopped.
+ */
+import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
+import { FurtherLines } from '../further-lines.ts';
+import type { History } from '../history.ts';
+import type { Span } from '../time-space/lamp-strip.ts';
+import type { Approach } from './approaches.ts';
+
+/** Vehicles are detected so far from the stop line, or where they start if that is nearer. In metres. */
+const SETBACK_M = 120;
+
+export interface Passage {
+  readonly arrivalMs: number;
+  /** Undefined while the vehicle is still there. */
+  readonly leftMs: number | undefined;
+}
+
+interface Open {
+  readonly approach: number;
+  passage: { readonly arrivalMs: number; leftMs: number | undefined } | undefined;
+  lastMs: number;
+}
+
+export class Passages {
+  readonly #further = new FurtherLines();
+  #approaches: readonly Approach[] = [];
+  #approachOf: number[] = [];
+  #all: Passage[][] = [];
+  #open = new Map<number, Open>();
+
+  /** For each approach, who arrived within the span. */
+  read(history: History, approaches: readonly Approach[], span: Span): Passage[][] {
+    const { isAnew, lines } = this.#further.read(history, [approaches], span);
+    if (isAnew) {
+      this.#approaches = approaches;
+      this.#approachOf = [];
+      approaches.forEach(({ lanes }, k) => {
+        for (const lane of lanes) this.#approachOf[lane] = k;
+      });
+      this.#all = approaches.map(() => []);
+      this.#open.clear();
+    }
+    for (const line of lines) {
+      if (line.kind === 'traffic' && line.vehicles) this.#add(line.t, line.vehicles);
+    }
+    this.#all = this.#all.map((all) => all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs));
+    return this.#all;
+  }
+
+  #add(ms: number, vehicles: readonly number[]): void {
+    for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) {
+      const approach = this.#approachOf[vehicles[k + 1] as number];
+      if (approach === undefined) continue;
+      const { lengthM, speedMps } = this.#approaches[approach] as Approach;
+      const id = vehicles[k] as number;
+      const known = this.#open.get(id);
+      // Who comes back by another street left between two reports, as well.
+      if (known && known.approach !== approach) this.#end(id, known, ms);
+      const one = known?.approach === approach ? known : this.#begin(id, approach);
+      one.lastMs = ms;
+      const leftM = Math.max(0, lengthM - (vehicles[k + 2] as number) / 10);
+      if (one.passage || leftM > SETBACK_M) continue;
+      one.passage = { arrivalMs: ms + (leftM / speedMps) * 1000, leftMs: undefined };
+      this.#all[approach]?.push(one.passage);
+    }
+    for (const [id, one] of this.#open) {
+      if (one.lastMs !== ms) this.#end(id, one, ms);
+    }
+  }
+
+  /** The vehicle left between its last report and this one. */
+  #end(id: number, { passage, lastMs }: Open, ms: number): void {
+    if (passage) passage.leftMs = (lastMs + ms) / 2;
+    this.#open.delete(id);
+  }
+
+  #begin(id: number, approach: number): Open {
+    const fresh: Open = { approach, passage: undefined, lastMs: 0 };
+    this.#open.set(id, fresh);
+    return fresh;
+  }
+}

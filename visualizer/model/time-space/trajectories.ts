@@ -1,0 +1,80 @@
+/**
+ * The trajectories of vehicles along a corridor, for a time-space diagram. Each call continues
+ * reading the journal where the last one stopped, as `LampRecording` does.
+ */
+import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
+import { FurtherLines } from '../further-lines.ts';
+import type { History } from '../history.ts';
+import type { TrafficView } from '../traffic-view.ts';
+import type { Corridor } from './corridor.ts';
+import type { Span } from './lamp-strip.ts';
+import { extend, GONE_MS, type Point } from './vehicle-line.ts';
+
+/** The points of each vehicle's line. */
+export type Lines = readonly (readonly Point[])[];
+
+/** Where a lane lies in the diagram. */
+interface LanePlace {
+  readonly way: number;
+  /** Where its road begins; and 1 for up the diagram, -1 for down. */
+  readonly fromM: number;
+  readonly sign: 1 | -1;
+}
+
+export class Trajectories {
+  readonly #further = new FurtherLines();
+  #lanes: (LanePlace | undefined)[] = [];
+  /** For each direction: all lines, and the current line of each vehicle. */
+  #lines: { readonly all: Point[][]; readonly open: Map<number, Point[]> }[] = [];
+
+  /** The lines of each direction within a span. */
+  read(history: History, corridor: Corridor, traffic: TrafficView, span: Span): Lines[] {
+    const { isAnew, lines } = this.#further.read(history, [corridor, traffic.roads], span);
+    if (isAnew) {
+      this.#lanes = lanesOf(corridor, traffic.roads);
+      this.#lines = corridor.ways.map(() => ({ all: [], open: new Map() }));
+    }
+    for (const line of lines) {
+      if (line.kind === 'traffic' && line.vehicles) this.#add(line.t, line.vehicles);
+    }
+    for (const { all, open } of this.#lines) {
+      const isPast = (line: Point[]) => (line.at(-1)?.ms ?? 0) < span.fromMs;
+      for (const [id, line] of open) if (isPast(line)) open.delete(id);
+      all.splice(0, all.length, ...all.filter((line) => !isPast(line)));
+    }
+    return this.#lines.map(({ all }) => all);
+  }
+
+  #add(ms: number, vehicles: readonly number[]): void {
+    for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) {
+      const place = this.#lanes[vehicles[k + 1] as number];
+      const lines = place && this.#lines[place.way];
+      if (!lines) continue;
+      const id = vehicles[k] as number;
+      const point = { ms, m: place.fromM + (place.sign * (vehicles[k + 2] as number)) / 10 };
+      const line = lines.open.get(id);
+      if (line && ms - (line.at(-1)?.ms ?? 0) < GONE_MS) extend(line, point);
+      else {
+        const fresh = [point];
+        lines.open.set(id, fresh);
+        lines.all.push(fresh);
+      }
+    }
+  }
+}
+
+const lanesOf = ({ ways }: Corridor, roads: TrafficView['roads']): LanePlace[] => {
+  const found: LanePlace[] = [];
+  ways.forEach(({ stops }, way) => {
+    stops.slice(1).forEach((stop, k) => {
+      const before = stops[k];
+      if (!before) return;
+      const road = roads.find(
+        ({ from, to }) => from === before.intersection.id && to === stop.intersection.id,
+      );
+      const sign = stop.distanceM >= before.distanceM ? 1 : -1;
+      for (const lane of road?.lanes ?? []) found[lane] = { way, fromM: before.distanceM, sign };
+    });
+  });
+  return found;
+};
