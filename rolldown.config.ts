@@ -1,51 +1,35 @@
 /**
- * Puts the modules of the commands into a few files, because a node would spend half of its start on
- * finding and reading two hundred. They are CommonJS, which Node.js loads faster and whose compiled
- * code can be kept in every version (`cli/code-cache/`). The library is made of the modules that the
- * compiler has written one by one before.
+ * Bundles what would otherwise load slowly as hundreds of small modules: TypeBox, and the commands.
+ * It runs after `tsc`, which emits the library module by module.
  *
- * Packages stay outside, so that there is one copy of each.
+ * Other packages stay external, so that an installation has one copy of each.
  */
 import { rmSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'rolldown';
 
-const SHARED = 'dist/bin/shared';
-rmSync(SHARED, { recursive: true, force: true });
-
-/** One character beyond Latin-1 would make V8 keep the whole file at two bytes for each. */
-const oneByteText: Plugin = {
-  name: 'one-byte-text',
-  renderChunk: (code) => ({
-    code: code.replace(/[\u0080-\uffff]/g, (one) => {
-      return `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`;
-    }),
-    // Lines stay where they are.
-    map: null,
-  }),
-};
-
-const common = { platform: 'node', external: /^[^./]/ } as const;
+const PACKAGE = /^[^./]/;
 const comments = { legal: true, annotation: false, jsdoc: false };
 
-export default defineConfig([
-  {
-    ...common,
-    input: { program: 'cli/program.ts', rehearsal: 'cli/rehearsal.ts' },
-    plugins: [oneByteText],
-    output: {
-      dir: SHARED,
-      format: 'cjs',
-      entryFileNames: '[name].cjs',
-      chunkFileNames: '[name].cjs',
-      sourcemap: true,
-      comments,
-    },
+rmSync('dist/bin', { recursive: true, force: true });
+
+/** Makes the commands import the TypeBox bundle that the library uses. */
+const sharedTypeBox: Plugin = {
+  name: 'shared-typebox',
+  resolveId(source, importer = '') {
+    if (resolve(importer, '..', source) !== resolve('protocol/typebox.ts')) return null;
+    return { id: '../protocol/typebox.js', external: 'absolute' };
   },
-  { ...common, input: 'cli/greenwave.ts', output: { file: 'dist/bin/greenwave.js', comments } },
-  // Started as a process of its own by a file beside it.
+};
+
+export default defineConfig([
+  { input: 'protocol/typebox.ts', output: { file: 'dist/protocol/typebox.js', comments } },
   {
-    ...common,
-    input: 'runtime/io/io-program.ts',
-    output: { file: `${SHARED}/io-program.js`, comments },
+    // `io-program` runs as a child process, and must be in the directory of the code that starts it.
+    input: ['cli/greenwave.ts', 'runtime/io/io-program.ts'],
+    platform: 'node',
+    external: PACKAGE,
+    plugins: [sharedTypeBox],
+    output: { dir: 'dist/bin', chunkFileNames: '[name].js', sourcemap: true, comments },
   },
 ]);

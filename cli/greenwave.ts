@@ -1,11 +1,14 @@
 #!/usr/bin/env node
-/**
- * Starts the program `greenwave` from its bundle (`rolldown.config.ts`), with the code that was
- * compiled for it before.
- */
-import { useCodeCache } from './code-cache/code-cache.ts';
+/** The `greenwave` executable. The build writes it to `dist/bin/greenwave.js`. */
+import module from 'node:module';
+import { installed } from '../runtime/files/installation.ts';
 
-useCodeCache();
-const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);
-const { runProgram } = require('./shared/program.cjs') as typeof import('./program.ts');
+// Node.js 22 and later cache compiled code. The default directory is under /tmp, where another
+// user could plant code, so the cache is kept inside the installation.
+if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
+  module.enableCompileCache(installed('dist/code-cache'));
+}
+
+// Imported dynamically, because the cache applies only to modules that are loaded afterwards.
+const { runProgram } = await import('./program.ts');
 await runProgram(process.argv.slice(2));

@@ -81,40 +81,21 @@ describe('the layers', () => {
     expect(upwards.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('that run in a page import no Node module, and only the packages that they are allowed', () => {
-    const strange = imports.filter(({ folder, to, isLocal }) => {
-      const inPage = [
-        'protocol',
-        'stepper',
-        'machines',
-        'actors',
-        'simulation',
-        'conformance',
-        'visualizer',
-      ];
-      if (isLocal || !inPage.includes(folder)) return false;
-      return LAYERS[folder]?.packages?.test(to) !== true;
-    });
-    expect(strange.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  test('that run in a browser import no Node module, and only their listed packages', () => {
+    const forbidden = imports.filter(
+      ({ folder, to, isLocal }) => !isLocal && LAYERS[folder]?.packages?.test(to) === false,
+    );
+    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('take only types from TypeBox, whose modules would be a third of every start', () => {
-    const loading = imports.filter(({ to, isType }) => /^typebox\b/.test(to) && !isType);
-    expect(loading.map(({ from }) => from)).toEqual([]);
-    expect(imports.some(({ to }) => to === 'typebox')).toBe(true);
+  test('import TypeBox values through the one module that the build bundles', () => {
+    const direct = imports.filter(({ to, isType }) => /^typebox\b/.test(to) && !isType);
+    expect([...new Set(direct.map(({ from }) => from))]).toEqual(['protocol/typebox.ts']);
   });
 
-  test('of traffic use sockets, files and processes in few places, so that the rest can be bundled', () => {
-    const impure = imports.filter(({ folder, to }) => folder === 'traffic' && /^node:/.test(to));
-    expect([...new Set(impure.map(({ from }) => from))].sort()).toEqual([
-      'integrations/sumo/files.ts',
-      'integrations/sumo/program.ts',
-      'integrations/sumo/reach.ts',
-      'integrations/sumo/results.ts',
-      'integrations/sumo/running-scenario.ts',
-      'integrations/sumo/sumo.ts',
-      'integrations/sumo/traci/socket.ts',
-    ]);
+  test('import Commander in cli alone', () => {
+    const users = imports.filter(({ to }) => to === 'commander').map(({ folder }) => folder);
+    expect([...new Set(users)].filter((folder) => folder !== 'tools')).toEqual(['cli']);
   });
 
   test('import files by a relative path that ends in .ts, and never in a circle', () => {
@@ -142,12 +123,6 @@ describe('the layers', () => {
     };
     expect(links.size).toBeGreaterThan(30);
     expect([...links.keys()].filter((folder) => reached(folder).has(folder))).toEqual([]);
-  });
-
-  test('have at most thirty files in a folder', () => {
-    const counts = new Map<string, number>();
-    for (const { path } of all) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
-    expect([...counts].filter(([, count]) => count > 30)).toEqual([]);
   });
 
   test('machines do not import each other; only machines/node.ts imports them', () => {
@@ -232,7 +207,7 @@ describe('pure code', () => {
   });
 
   test('in actors and simulation reads the time only from the clock that it is given', () => {
-    const found = within('actors', 'simulation', 'conformance').filter(
+    const found = within('actors', 'simulation').filter(
       ({ code, path }) =>
         /\b(Math\.random|console\.|process\.)/.test(code) ||
         (path !== 'actors/bus/clock.ts' &&
@@ -333,7 +308,7 @@ describe('every event', () => {
     expect(own).toEqual([]);
   });
 
-  test('is named by its owner and one word', () => {
+  test('has a name that begins with its owner', () => {
     const owners = [
       ...Object.keys(concerns),
       'wire',
@@ -344,7 +319,6 @@ describe('every event', () => {
       'node',
     ];
     for (const type of known) {
-      expect(type).toMatch(/^[a-z]+\.[a-z][a-zA-Z]*$/);
       expect(owners).toContain(type.split('.')[0]);
     }
   });

@@ -96,7 +96,7 @@ test.each([
 
 /** A lamp driver as somebody writes it with the library. */
 const ownDriver = (folder: string) => `
-  import { printLine, readDistrict, runLamps } from '${new URL('../../dist/library/greenwave.js', import.meta.url)}';
+  import { printLine, readDistrict, runLamps } from '${new URL('../../dist/index.js', import.meta.url)}';
   const district = readDistrict('${quickDistrictFile(folder)}');
   const lamps = await runLamps({
     district,

@@ -24,15 +24,10 @@ const units = ['lamps', 'node'].map((name) =>
 const said = alarms.replace(/\s+/g, ' ');
 
 /** Files of commands whose messages also reach those who run nodes and lamp drivers. */
-const OF_COMMANDS = [
-  'command-line/process-io',
-  'command-line/journal-text',
-  'operator/status',
-  'operator/status-listener',
-].map((name) => `bin/${name}.ts`);
+const OF_COMMANDS = ['cli/output/journal-text.ts', 'cli/commands/status.ts'];
 const sources = [
   ...['actors', 'machines', 'transport', 'cabinet', 'runtime'].flatMap(readFolder),
-  ...readFolder('bin').filter(({ path }) => OF_COMMANDS.includes(path)),
+  ...readFolder('cli').filter(({ path }) => OF_COMMANDS.includes(path)),
 ];
 
 /** Calls by which somebody is told, reasons that are given, and what is put into words for people. */

@@ -8,7 +8,7 @@ import { ROOT } from '../source-text.ts';
 
 /** Files, with the times of their last change. */
 const sources = { 'bin/a.ts': 1, 'package.json': 1, 'tsconfig.json': 1, 'vite.config.ts': 1 };
-const built = { ...sources, 'dist/library/greenwave.d.ts': 2, 'dist/page/centre.html': 3 };
+const built = { ...sources, 'dist/index.d.ts': 2, 'dist/page/centre.html': 3 };
 
 test.each<[string, Record<string, number>, boolean]>([
   ['nothing was built', sources, false],
@@ -16,7 +16,7 @@ test.each<[string, Record<string, number>, boolean]>([
   ['tests and pages have changed', { ...built, 'test/a.ts': 4, 'docs/a.md': 4 }, true],
   ['a source has changed', { ...built, 'machines/deep/a.ts': 4 }, false],
   ['a dependency has changed', { ...built, 'package-lock.json': 4 }, false],
-  ['a later build has failed', { ...built, 'dist/library/greenwave.d.ts': 4 }, false],
+  ['a later build has failed', { ...built, 'dist/index.d.ts': 4 }, false],
 ])('when %s', (_, files, isBuilt) => {
   const cwd = mkdtempSync(join(tmpdir(), 'greenwave-built-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));

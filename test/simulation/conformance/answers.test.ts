@@ -162,7 +162,10 @@ test('a requirement that was broken once has failed, however often it was kept',
 
 test('every requirement names a place that exists in docs/protocol.md', () => {
   const text = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
-  const life = text.slice(text.indexOf('\n## Life cycle\n'), text.indexOf('\n## Trying a node\n'));
+  const life = text.slice(
+    text.indexOf('\n## Life cycle\n'),
+    text.indexOf('\n## Conformance testing\n'),
+  );
   for (const { section, step, message } of Object.values<Requirement>(requirements)) {
     expect(text).toContain(`\n## ${section}\n`);
     if (step !== undefined) expect(life).toContain(`\n${step}. **`);

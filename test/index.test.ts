@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import * as library from '../../index.ts';
-import { concerns } from '../../machines/node.ts';
-import { createNode } from '../../runtime/create-node.ts';
-import { createCity } from '../../simulation/district/city.ts';
-import { ROOT } from '../source-text.ts';
+import * as library from '../index.ts';
+import { concerns } from '../machines/node.ts';
+import { createNode } from '../runtime/create-node.ts';
+import { createCity } from '../simulation/district/city.ts';
+import { ROOT } from './source-text.ts';
 
 const source = readFileSync(join(ROOT, 'index.ts'), 'utf8');
 const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)'/g)].flatMap(
@@ -16,7 +16,7 @@ const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)
       // A renamed export keeps its old name here: `declared as exported`.
       .map((name) => name.trim().replace(/ as \w+$/, ''))
       .filter((name) => name !== '')
-      .map((name) => ({ name, file: normalize(join('library', from)) })),
+      .map((name) => ({ name, file: normalize(from) })),
 );
 
 describe('the package', () => {
