@@ -21,7 +21,7 @@ import { heapOf, lookAtViews } from './page-soak.ts';
 /** What one line may cost: a few short texts and numbers. In bytes. */
 const LINE_BYTES_MAX = 600;
 
-const program = fileURLToPath(new URL('../bin/greenwave.js', import.meta.url));
+const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
 /** Ports of its own, so that it does not disturb another district on this machine. */
 const ownDistrict = (folder: string): string => {

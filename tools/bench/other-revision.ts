@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** From `dist/bench/`. */
-export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url));
+/** From `dist/tools/bench/`. */
+export const ROOT: string = fileURLToPath(new URL('../../..', import.meta.url));
 
 export interface OtherRevision {
   /** The folder of what was built. */

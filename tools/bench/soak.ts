@@ -127,7 +127,7 @@ interface Summary {
   readonly violations: readonly unknown[];
 }
 
-const program = fileURLToPath(new URL('../bin/greenwave.js', import.meta.url));
+const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
 /** Runs one part to its end, whether it succeeds or fails. */
 const run = async (part: Simulated): Promise<Summary> => {

@@ -30,6 +30,7 @@ import {
   lan,
   timingSchema,
 } from '../../protocol/district/timing.ts';
+import { installed } from '../../runtime/files/installation.ts';
 import {
   placeText,
   type Requirement,
@@ -51,8 +52,8 @@ import { mermaidOf } from './mermaid.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, typeOf } from './schema-text.ts';
 
-/** From `bench/` and from `dist/bench/` alike. */
-const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/dist\/$/, '');
+/** From `bench/` and from `dist/tools/bench/` alike. */
+const ROOT = installed('./');
 
 const VIA = { all: 'multicast', one: 'TCP', both: 'multicast or TCP' };
 

@@ -3,18 +3,19 @@
  * pages share. Fields come from the schemas, meanings from the doc comments above them, so that a
  * meaning is written once.
  */
+
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { concerns } from '../../machines/node.ts';
 import { facts } from '../../protocol/cluster/event.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
 import { journalTable } from '../../protocol/journal/journal.ts';
 import { UNTOLD } from '../../protocol/journal/told-facts.ts';
+import { installed } from '../../runtime/files/installation.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { type Field, fieldsOf, typeOf } from './schema-text.ts';
 
-/** From `bench/` and from `dist/bench/` alike. */
-const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/dist\/$/, '');
+/** From `bench/` and from `dist/tools/bench/` alike. */
+const ROOT = installed('./');
 
 /** Topics in the order of the pages. A machine's topic is its folder in `machines/`. */
 const TOPICS = [

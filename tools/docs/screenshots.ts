@@ -88,7 +88,7 @@ const isAt = async (page: Page, atMs: number): Promise<void> => {
   while (Number(await track.getAttribute('max')) < atMs) await page.waitForTimeout(100);
 };
 
-const folder = fileURLToPath(new URL('../../docs/pictures/', import.meta.url));
+const folder = fileURLToPath(new URL('../../../docs/pictures/', import.meta.url));
 mkdirSync(folder, { recursive: true });
 /** The pictures that were named, or all. */
 const named = process.argv.slice(2);

@@ -29,7 +29,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
  * The compiled program, even if this file runs from source, because a new process cannot run
  * TypeScript.
  */
-const runner = `${ROOT}dist/bench/mutation/run.js`;
+const runner = `${ROOT}dist/tools/mutation/run.js`;
 
 export interface Trial {
   readonly machine: string;

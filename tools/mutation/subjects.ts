@@ -1,13 +1,14 @@
 /** The machines that are mutated, and the tests that judge the mutants. */
+
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { installed } from '../../runtime/files/installation.ts';
 import { nodesIn } from '../../simulation/test-generator/chart-elements.ts';
 import { allMachines } from '../../simulation/test-generator/event-domains/all-machines.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { type Mutation, Mutations } from './mutations.ts';
 
-/** The root of the project, from `bench/` and from `dist/bench/`. */
-export const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/dist\/$/, '');
+/** The root of the project, from `bench/` and from `dist/tools/bench/`. */
+export const ROOT = installed('./');
 
 export const JUDGES = ['generated', 'byHand'] as const;
 export type Judge = (typeof JUDGES)[number];

@@ -1,5 +1,5 @@
 /**
- * `node dist/bench/city/centre-page.js [FOLDER]`: how long the main thread of Chromium works for a
+ * `node dist/tools/bench/city/centre-page.js [FOLDER]`: how long the main thread of Chromium works for a
  * frame of the centre's page with 3,000 intersections. It counts processor time, which a busy host
  * changes least. Pictures of the city and of a district go into the folder.
  */
@@ -66,7 +66,7 @@ const server = new NatsServer(port, folder);
 await server.start();
 const connection = await connect({ servers: server.url });
 const city = new SimulatedCity(connection, DISTRICTS, INTERSECTIONS);
-const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
+const program = fileURLToPath(new URL('../../../bin/greenwave.js', import.meta.url));
 const options = ['--nats', server.url, '--json', '--page-port', `${pagePort}`];
 const centre = new MeasuredProcess(process.execPath, [program, 'centre', ...options], () => {});
 try {

@@ -1,5 +1,5 @@
 /**
- * `node dist/bench/forecasts/figures.js [DISTRICT…]`: how well nodes forecast their signals under
+ * `node dist/tools/bench/forecasts/figures.js [DISTRICT…]`: how well nodes forecast their signals under
  * each kind of control. Without a district it takes the shipped ones.
  */
 import Table from 'cli-table3';

@@ -8,7 +8,7 @@ import { newFolder } from '../processes/scratch.ts';
 /** Where Debian's packages keep the sources of libraries. */
 export const GO_SOURCES = '/usr/share/gocode';
 
-/** From `dist/bench/peers/`. */
+/** From `dist/tools/bench/peers/`. */
 const HERE = fileURLToPath(new URL('../../../bench/peers/', import.meta.url));
 
 /** All programs share what Go keeps of their libraries. */
