@@ -16,7 +16,7 @@ const smoke = [
   'test/visualizer/browser/static.test.ts',
 ];
 /** Real processes, which mostly wait for lamps and for each other. */
-const processes = ['test/e2e/**/*.test.ts', 'test/simulation/traffic/**/*-process.test.ts'];
+const processes = ['test/e2e/**/*.test.ts', 'test/integrations/sumo/**/*-process.test.ts'];
 /**
  * Tests that measure time: each has both cores and a process to itself. Code that other tests ran
  * before is compiled otherwise, and then costs another share.

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from 'commander';
 import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
+import { writeEconolite } from '../../integrations/event-log/cabinet/econolite-files.ts';
 import {
   type CabinetLog,
   openCabinetLog,
@@ -14,7 +15,6 @@ import { serveEventLog } from '../../integrations/event-log/cabinet/serve-event-
 import { parseClock } from '../../integrations/event-log/formats/clock-text.ts';
 import { CSV_HEADER, csvText } from '../../integrations/event-log/writing/csv-text.ts';
 import { detectorsText } from '../../integrations/event-log/writing/detectors-text.ts';
-import { writeEconolite } from '../../integrations/event-log/writing/econolite-files.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { complain } from '../../runtime/io/live-output.ts';

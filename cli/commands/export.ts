@@ -10,7 +10,7 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, writeFailure } from '../../runtime/files/system-errors.ts';
-import type { Warning } from '../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 
 interface ExportArguments {

@@ -6,15 +6,15 @@
 import { basename } from 'node:path';
 import Table from 'cli-table3';
 import { Option } from 'commander';
-import { districtPieces } from '../../integrations/sumo/import/district-text.ts';
 import { pathText } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { districtPieces } from '../../runtime/files/district-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { schemaFrom, writeDistrict, writing } from '../../runtime/files/written-district.ts';
-import type { Import } from '../../simulation/traffic/imported-district.ts';
+import type { Import } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { importFile } from '../options/import-file.ts';
 import { reachOption } from '../options/options.ts';

@@ -11,12 +11,17 @@ import { LogError } from '../../integrations/event-log/log-error.ts';
 import { MEASURES } from '../../integrations/event-log/measures/all-measures.ts';
 import { countEvents } from '../../integrations/event-log/measures/count-events.ts';
 import type { Measure } from '../../integrations/event-log/measures/measure.ts';
+import {
+  type Given,
+  gapsText,
+  whyLeftOut,
+  withoutDetectors,
+} from '../../integrations/event-log/measures/skip-reasons.ts';
 import { MissingFileError, OperatorError } from '../../runtime/files/operator-error.ts';
 import { readFailure } from '../../runtime/files/system-errors.ts';
 import { complain } from '../../runtime/io/live-output.ts';
 import { printer } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { type Given, gapsText, whyLeftOut, withoutDetectors } from '../output/left-out.ts';
 import { type RowOutlet, toCsv, toFiles, toJsonLines, toTables } from '../output/row-outlet.ts';
 
 interface Options {

@@ -21,7 +21,7 @@ import { utdfText } from '../../integrations/synchro/utdf-text.ts';
 import { CITY_INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { unreadable } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { Import } from '../../simulation/traffic/imported-district.ts';
+import type { Import } from '../../runtime/import/imported-district.ts';
 
 interface Wanted extends ImportOptions {
   /** The timing plan of a UTDF file. */

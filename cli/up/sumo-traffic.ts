@@ -12,7 +12,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { districtText } from '../../integrations/sumo/import/district-text.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { findSumo } from '../../integrations/sumo/program.ts';
@@ -28,6 +27,7 @@ import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-r
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { districtText } from '../../runtime/files/district-text.ts';
 import { SensorSockets } from '../../runtime/sensor-socket.ts';
 import { stamped } from '../../simulation/traffic/district-traffic.ts';
 import type { DistrictSetup } from './supervisor.ts';

@@ -9,7 +9,7 @@ import {
   importedDistrict,
   type Named,
   type Warning,
-} from '../../simulation/traffic/imported-district.ts';
+} from '../../runtime/import/imported-district.ts';
 import { type Controller, controllersOf, type Movement, within } from './controllers.ts';
 import { crossingGreens } from './crossing-greens.ts';
 import { lampsOf, relationsOf } from './signal-groups.ts';

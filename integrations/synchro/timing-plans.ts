@@ -7,7 +7,7 @@ import { readPlan } from '../../protocol/district/check-district.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import { type Intersection, PLANS_MAX } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import type { Warning } from '../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../runtime/import/imported-district.ts';
 import { numbered } from '../sumo/import/approach-names.ts';
 import { type Controller, controllersOf, rounded, within } from './controllers.ts';
 import { lampsOf } from './signal-groups.ts';

@@ -1,8 +1,8 @@
 /** Writes district files, piece by piece: that of a city is longer than a text may be. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { districtPieces } from '../../integrations/sumo/import/district-text.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { districtPieces } from './district-text.ts';
 import { installed } from './installation.ts';
 import { OperatorError } from './operator-error.ts';
 import { writeFailure } from './system-errors.ts';

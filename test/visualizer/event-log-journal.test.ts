@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
+import { greensOf, shownStrip } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { measuresOf } from '../../visualizer/model/measures/approach-measures.ts';
 import type { Opening } from '../../visualizer/model/snapshot.ts';
-import { greensOf, shownStrip } from '../../visualizer/model/time-space/lamp-strip.ts';
 import { openEventLogs } from '../../visualizer/sources/event-log-source.ts';
 import type { FileSource } from '../../visualizer/sources/file-source.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';

@@ -10,13 +10,6 @@ import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { town } from '../../simulation/district/town.ts';
-import { History } from '../../visualizer/model/history.ts';
-import {
-  type Corridor,
-  corridorsOf,
-  type Way,
-} from '../../visualizer/model/time-space/corridor.ts';
-import { bandsOf, plannedBand, reachOf } from '../../visualizer/model/time-space/green-band.ts';
 import {
   greensOf,
   type Interval,
@@ -24,7 +17,14 @@ import {
   type Span,
   shownStrip,
   type Timetable,
-} from '../../visualizer/model/time-space/lamp-strip.ts';
+} from '../../simulation/traffic/lamp-strip.ts';
+import { History } from '../../visualizer/model/history.ts';
+import {
+  type Corridor,
+  corridorsOf,
+  type Way,
+} from '../../visualizer/model/time-space/corridor.ts';
+import { bandsOf, plannedBand, reachOf } from '../../visualizer/model/time-space/green-band.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
 import { districtNamed } from '../../visualizer/sources/districts.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';

@@ -3,7 +3,7 @@
  * dot: time of day to the right, time in its cycle upwards. A cycle begins when green ends; lines
  * show when green began and ended in it. Dots between the lines arrived during green.
  */
-import type { Span } from '../model/time-space/lamp-strip.ts';
+import type { Span } from '../../simulation/traffic/lamp-strip.ts';
 import {
   box,
   element,

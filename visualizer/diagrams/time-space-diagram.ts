@@ -3,8 +3,9 @@
  * right. It shows the lamps of each intersection in both directions, a line for each vehicle, level
  * where it waits, and the bands in which a vehicle at the speed limit meets green everywhere.
  */
+
+import type { Interval, Span } from '../../simulation/traffic/lamp-strip.ts';
 import type { Corridor, Way } from '../model/time-space/corridor.ts';
-import type { Interval, Span } from '../model/time-space/lamp-strip.ts';
 import type { Lines } from '../model/time-space/trajectories.ts';
 import {
   box,

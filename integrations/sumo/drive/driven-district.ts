@@ -5,7 +5,7 @@ import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { importNetwork } from '../import/import-network.ts';
 import type { TimesWanted } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';

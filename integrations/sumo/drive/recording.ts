@@ -11,7 +11,7 @@ import {
   greensOf,
   type Span,
   shownStrip,
-} from '../../../visualizer/model/time-space/lamp-strip.ts';
+} from '../../../simulation/traffic/lamp-strip.ts';
 import type { Sighting } from '../sightings.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 

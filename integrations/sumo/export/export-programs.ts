@@ -3,7 +3,7 @@
  * with every green that has to yield as such.
  */
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { ActuatedController } from '../../synchro/actuation.ts';
 import { stateOf } from '../signal-heads.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';

@@ -3,7 +3,7 @@
  * intersection may have several lights, as where one controller serves both sides of a motorway.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { type Light, lightsOf, type Signal } from '../import/lights.ts';
 import type { Head } from '../signal-heads.ts';
 import type { SumoNetwork } from '../sumo-network.ts';

@@ -18,7 +18,7 @@ import {
   importedDistrict,
   type Named,
   type Warning,
-} from '../../../simulation/traffic/imported-district.ts';
+} from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoLane, type SumoNetwork } from '../sumo-network.ts';
 import { adaptiveStages } from './adaptive-stages.ts';
 import { type Light, lightsOf } from './lights.ts';

@@ -9,7 +9,7 @@
  * conflict.
  */
 import type { Group } from '../../../protocol/district/district.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { withoutRings } from '../nema.ts';
 import { inOrder, mergePrograms, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';

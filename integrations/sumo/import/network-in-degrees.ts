@@ -2,7 +2,7 @@
  * Notices a network whose longitudes and latitudes netconvert has taken for metres. SUMO loads it
  * without a word, jams at once, and may crash.
  */
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /** No city spans so many degrees, and no street is so short. */

@@ -8,7 +8,7 @@
  * written, and a `g` with priority in the matrix does not stop for anyone.
  */
 
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { isYellow, type SumoPhase, type SumoProgram } from '../signal-programs.ts';
 import type { Light, Signal } from './lights.ts';
 

@@ -8,7 +8,7 @@
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Program, Stage } from '../../../protocol/district/district.ts';
 import { litBy } from '../../../protocol/district/queries.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { Light } from './lights.ts';
 import { type Judged, type JudgedPhase, stagePhases } from './phases.ts';
 import type { Pairs, SignalGroup } from './signal-groups.ts';

@@ -14,7 +14,7 @@ import {
   runsOf,
   timetableProblems,
 } from '../../../protocol/district/timetable.ts';
-import type { Warning } from '../../../simulation/traffic/imported-district.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { isYellow, type SumoProgram } from '../signal-programs.ts';
 import type { JudgedPhase } from './phases.ts';
 import type { Pairs, SignalGroup } from './signal-groups.ts';

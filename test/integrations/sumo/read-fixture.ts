@@ -9,7 +9,7 @@ import {
   importNetwork,
 } from '../../../integrations/sumo/import/import-network.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import type { Import } from '../../../simulation/traffic/imported-district.ts';
+import type { Import } from '../../../runtime/import/imported-district.ts';
 
 /** The text of the small network made by hand for these tests. */
 export const twoLights = readFileSync(new URL('two-lights.net.xml', import.meta.url), 'utf8');

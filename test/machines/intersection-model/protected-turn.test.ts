@@ -16,7 +16,7 @@ import { checkIntersection, checkPlan } from '../../../protocol/district/check-i
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { losingProtection } from '../../../protocol/district/queries.ts';
-import { plannedStrip } from '../../../visualizer/model/time-space/lamp-strip.ts';
+import { plannedStrip } from '../../../simulation/traffic/lamp-strip.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
 

@@ -2,12 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { town } from '../../../simulation/district/town.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { measuresOf } from '../../../visualizer/model/measures/approach-measures.ts';
 import { type Approach, approachesOf } from '../../../visualizer/model/measures/approaches.ts';
 import { reasonOf } from '../../../visualizer/model/measures/green-ends.ts';
 import { Passages } from '../../../visualizer/model/measures/passages.ts';
-import type { Span } from '../../../visualizer/model/time-space/lamp-strip.ts';
 
 const span = { fromMs: 0, toMs: 100_000 };
 const greens: readonly Span[] = [

@@ -2,7 +2,7 @@
  * What traffic engineers judge an approach by: arrivals on green, the length of the greens, and delay
  * (Day et al. 2014). A cycle of an approach begins when its green ends.
  */
-import type { Span } from '../time-space/lamp-strip.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { EndReason } from './green-ends.ts';
 import type { Passage } from './passages.ts';
 

@@ -4,9 +4,9 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { FurtherLines } from '../further-lines.ts';
 import type { History } from '../history.ts';
-import type { Span } from '../time-space/lamp-strip.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 

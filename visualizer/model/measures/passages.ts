@@ -4,9 +4,9 @@
  * knows the speed limit (Day et al. 2014). Each call continues where the last one stopped.
  */
 import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { FurtherLines } from '../further-lines.ts';
 import type { History } from '../history.ts';
-import type { Span } from '../time-space/lamp-strip.ts';
 import type { Approach } from './approaches.ts';
 
 /** Vehicles are detected so far from the stop line, or where they start if that is nearer. In metres. */

@@ -4,8 +4,8 @@
  * time, and their intersection is the band. Its duration is the band's width.
  */
 import type { Plan } from '../../../protocol/district/plan.ts';
+import { greensOf, plannedStrip, type Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { Way } from './corridor.ts';
-import { greensOf, plannedStrip, type Span } from './lamp-strip.ts';
 
 /** Narrower bands carry no vehicle, which takes about two seconds of green. In milliseconds. */
 export const BAND_MS_MIN = 1000;

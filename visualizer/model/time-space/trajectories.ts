@@ -3,11 +3,11 @@
  * reading the journal where the last one stopped, as `LampRecording` does.
  */
 import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { FurtherLines } from '../further-lines.ts';
 import type { History } from '../history.ts';
 import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';
-import type { Span } from './lamp-strip.ts';
 import { extend, GONE_MS, type Point } from './vehicle-line.ts';
 
 /** The points of each vehicle's line. */

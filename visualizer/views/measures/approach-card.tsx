@@ -3,10 +3,10 @@
  * the delay. A click goes to that instant.
  */
 import { useRef } from 'preact/hooks';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { useSize } from '../../elements/use-size.ts';
 import { type ApproachMeasures, meanOf } from '../../model/measures/approach-measures.ts';
 import type { Approach } from '../../model/measures/approaches.ts';
-import type { Span } from '../../model/time-space/lamp-strip.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { type Frame, scaleOf, TimeAxis } from '../time-space/axis.tsx';
 

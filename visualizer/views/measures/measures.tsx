@@ -5,13 +5,13 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { greensOf, type Span, shownStrip } from '../../../simulation/traffic/lamp-strip.ts';
 import { CountChoice } from '../../elements/count-choice.tsx';
 import { placeOf } from '../../model/district-view.ts';
 import { measuresOf } from '../../model/measures/approach-measures.ts';
 import { approachesOf } from '../../model/measures/approaches.ts';
 import { GreenEnds, reasonOf } from '../../model/measures/green-ends.ts';
 import { Passages } from '../../model/measures/passages.ts';
-import { greensOf, type Span, shownStrip } from '../../model/time-space/lamp-strip.ts';
 import type { Moment, PaneProps } from '../../view-model/view-model.ts';
 import { LampRecording } from '../time-space/lamp-recording.ts';
 import { ApproachCard } from './approach-card.tsx';

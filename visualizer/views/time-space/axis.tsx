@@ -1,6 +1,6 @@
 /** The time axis: round seconds, the beginnings of the plan's cycles, and the shown moment. */
 
-import type { Span } from '../../model/time-space/lamp-strip.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { timeText } from '../../view-model/format.ts';
 
 /** The least distance between two labels. In pixels. */

@@ -1,8 +1,8 @@
 /** The signal timing strips of all groups of one intersection, on a time axis. */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Change } from '../../../simulation/traffic/lamp-strip.ts';
 import type { Size } from '../../elements/use-size.ts';
-import type { Change } from '../../model/time-space/lamp-strip.ts';
 import { type Frame, NowLine, scaleOf, TimeAxis } from './axis.tsx';
 import { marginOf } from './diagram.tsx';
 import { type Scene, stripsOf } from './scene.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { Change, Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../../model/history.ts';
-import type { Change, Span } from '../../model/time-space/lamp-strip.ts';
 
 /** Differences up to this between the time of day and the monotonic clock are corrections of the former. */
 const CORRECTION_MS_MAX = 1_000;

@@ -9,9 +9,6 @@
  */
 
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { Corridor, Stop, Way } from '../../model/time-space/corridor.ts';
-import { type PlannedBand, plannedBand, reachOf } from '../../model/time-space/green-band.ts';
 import {
   type Change,
   greensOf,
@@ -20,7 +17,10 @@ import {
   type Span,
   shownStrip,
   type Timetable,
-} from '../../model/time-space/lamp-strip.ts';
+} from '../../../simulation/traffic/lamp-strip.ts';
+import { type DistrictView, leaderOf } from '../../model/district-view.ts';
+import type { Corridor, Stop, Way } from '../../model/time-space/corridor.ts';
+import { type PlannedBand, plannedBand, reachOf } from '../../model/time-space/green-band.ts';
 
 /** The assumed cycle when there is no plan. In seconds. */
 const CYCLE_DEFAULT_S = 60;

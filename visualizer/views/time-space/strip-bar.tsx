@@ -5,7 +5,7 @@
  */
 
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Interval } from '../../model/time-space/lamp-strip.ts';
+import type { Interval } from '../../../simulation/traffic/lamp-strip.ts';
 
 /** The thickness of the bars. In pixels. */
 export const SHOWN_PX = 8;

@@ -1,8 +1,8 @@
 /** Logs may be given in any order, may overlap, and may themselves be in disorder. */
 import { expect, test } from 'vitest';
-import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { asCsv, asEconolite } from './log-writers.ts';
-import { readWritten } from './written-log.ts';
+import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
+import { asCsv, asEconolite } from '../log-writers.ts';
+import { readWritten } from '../written-log.ts';
 
 const BEGIN = Date.UTC(2026, 4, 12, 8);
 const HOUR_S = 3_600;

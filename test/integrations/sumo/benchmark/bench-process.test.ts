@@ -4,11 +4,11 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { hasSumo } from '../../../integrations/sumo/program.ts';
-import { temporaryFolder } from '../../cabinet/quick-district.ts';
-import { Process } from '../../e2e/processes.ts';
-import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
-import { makeSquare } from './square-network.ts';
+import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { temporaryFolder } from '../../../cabinet/quick-district.ts';
+import { Process } from '../../../e2e/processes.ts';
+import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { makeSquare } from '../square-network.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
 tellSumoLeftOut('the comparison of controls over a folder of scenarios');

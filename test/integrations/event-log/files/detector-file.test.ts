@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
+import { readDetectors } from '../../../../integrations/event-log/files/detector-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-detectors-'));
 afterAll(() => rmSync(folder, { recursive: true }));

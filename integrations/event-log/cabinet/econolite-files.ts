@@ -2,9 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
-import type { CabinetLog } from '../cabinet/read-cabinet-log.ts';
 import type { LogEvent } from '../log-event.ts';
-import { econoliteBytes, econoliteHeader, econoliteName, hourOf } from './econolite-bytes.ts';
+import {
+  econoliteBytes,
+  econoliteHeader,
+  econoliteName,
+  hourOf,
+} from '../writing/econolite-bytes.ts';
+import type { CabinetLog } from './read-cabinet-log.ts';
 
 /** A file of the same hour is replaced. */
 export const writeEconolite = async (

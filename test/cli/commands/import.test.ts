@@ -16,14 +16,16 @@ import {
   scenarioFile,
   tellLeftOut,
   twoLights,
-} from './read-fixture.ts';
+} from '../../integrations/sumo/read-fixture.ts';
 
 tellLeftOut('the command on ingolstadt7 and cologne3');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const network = fileURLToPath(new URL('two-lights.net.xml', import.meta.url));
+const network = fileURLToPath(
+  new URL('../../integrations/sumo/two-lights.net.xml', import.meta.url),
+);
 
 const run = async (file: string, options: ImportArguments = {}) => {
   let text = '';
@@ -184,7 +186,9 @@ describe.skipIf(!hasScenarios).each<[Scenario, number]>([
 });
 
 describe('greenwave import of several files of Synchro', () => {
-  const morning = fileURLToPath(new URL('../synchro/main-street.csv', import.meta.url));
+  const morning = fileURLToPath(
+    new URL('../../integrations/synchro/main-street.csv', import.meta.url),
+  );
   const filed = readFileSync(morning, 'utf8');
   const beside = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);

@@ -6,23 +6,23 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { splitCity } from '../../../integrations/nats/split/split-city.ts';
-import { type DriveOptions, drive } from '../../../integrations/sumo/drive/drive-run.ts';
+import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
+import { runOwnPrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
+import { type DriveOptions, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import {
   districtOf,
   filedDistrict,
   soundDistrict,
-} from '../../../integrations/sumo/drive/driven-district.ts';
-import { readFaults } from '../../../integrations/sumo/drive/fault-script.ts';
-import { runOwnPrograms } from '../../../integrations/sumo/drive/own-runs.ts';
-import { hasSumo } from '../../../integrations/sumo/program.ts';
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
-import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Control } from '../../../protocol/district/district.ts';
-import { corridorThrough } from '../../../visualizer/diagrams/diagrams.ts';
-import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
-import { hasScenarios, scenarioFile, tellLeftOut } from './read-fixture.ts';
-import { makeSquare } from './square-network.ts';
+} from '../../../../integrations/sumo/drive/driven-district.ts';
+import { readFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
+import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { readScenario } from '../../../../integrations/sumo/scenario.ts';
+import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
+import type { Control } from '../../../../protocol/district/district.ts';
+import { corridorThrough } from '../../../../visualizer/diagrams/diagrams.ts';
+import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { hasScenarios, scenarioFile, tellLeftOut } from '../read-fixture.ts';
+import { makeSquare } from '../square-network.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
 

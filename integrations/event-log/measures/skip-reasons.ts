@@ -1,7 +1,7 @@
 /** Says what cannot be computed from the logs and files that are given, and what would help. */
-import type { Detector } from '../../integrations/event-log/detectors.ts';
-import type { Gaps } from '../../integrations/event-log/measures/count-events.ts';
-import type { Measure } from '../../integrations/event-log/measures/measure.ts';
+import type { Detector } from '../detectors.ts';
+import type { Gaps } from './count-events.ts';
+import type { Measure } from './measure.ts';
 
 export interface Given {
   /** The cabinets in the logs. */

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeTown } from '../../../integrations/sumo/drive/fresh-towns.ts';
-import { runOwnPrograms } from '../../../integrations/sumo/drive/own-runs.ts';
-import { hasSumo } from '../../../integrations/sumo/program.ts';
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
-import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
+import { makeTown } from '../../../../integrations/sumo/benchmark/fresh-towns.ts';
+import { runOwnPrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
+import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { readScenario } from '../../../../integrations/sumo/scenario.ts';
+import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
 tellSumoLeftOut('towns that nobody has tried before');

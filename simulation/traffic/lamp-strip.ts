@@ -2,12 +2,12 @@
  * Signal timing strips: what some groups of an intersection showed over a period, or what the plan
  * tells them to show, by the arithmetic that nodes plan with. All times are the journal's.
  */
-import { changeMs, keptBy } from '../../../machines/intersection-model/stage-sequence.ts';
-import { splitsOf } from '../../../machines/signal-control/splits.ts';
-import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
-import type { Plan } from '../../../protocol/district/plan.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { changeMs, keptBy } from '../../machines/intersection-model/stage-sequence.ts';
+import { splitsOf } from '../../machines/signal-control/splits.ts';
+import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
+import { litBy } from '../../protocol/district/queries.ts';
 
 export interface Span {
   readonly fromMs: number;
