@@ -30,6 +30,7 @@ const alone = [
 const network = ['test/network/**/*.test.ts'];
 /** Seeds and searches that are repeated with XState's own interpreter. */
 const reference = [
+  'test/simulation/stepper/interpreter-choice.test.ts',
   'test/simulation/scenarios/{run-seed,shared-seeds,scenarios}.test.ts',
   'test/simulation/model-checker/{election,electorate,event-order,genesis,lease,replica,rights,voters}.test.ts',
 ];
@@ -60,7 +61,6 @@ export default defineConfig({
         test: {
           ...limits,
           name: 'virtual',
-          setupFiles: 'test/by-stepper.ts',
           include: ['test/**/*.test.ts'],
           exclude: [...smoke, ...processes, ...alone, ...network],
           maxWorkers: 2,

@@ -6,8 +6,7 @@
 import { createActor, type InspectionEvent } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
-import { concerns, nodeMachine } from '../machines/node.ts';
-import { isCompiled } from '../machines/steps.ts';
+import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
 import type { Stored } from '../machines/stored-state.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
@@ -23,7 +22,7 @@ import {
 import type { Command, State } from '../protocol/cluster/log-commands.ts';
 import type { Seal } from '../protocol/cluster/message-authentication.ts';
 import { digestOf } from '../protocol/digest.ts';
-import { forcedMsMax, intersectionOf, isShared } from '../protocol/district/queries.ts';
+import { forcedMsMax, intersectionOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import type { GroupForecast } from '../protocol/signal-forecast.ts';
@@ -38,8 +37,6 @@ import {
   type Suspension,
   type WatchSuspension,
 } from './bus/clock.ts';
-import { schedulerOn } from './bus/delayed-events.ts';
-import { sparedAt, withoutSharers } from './bus/needless-events.ts';
 import { lampsActor, lampsEvents, type OpenLamps } from './lamps.ts';
 import { AlarmWatch } from './observability/alarm-watch.ts';
 import type { Foresight } from './observability/foresight.ts';
@@ -202,10 +199,13 @@ const problemsOf = ({ id, district, isObserver }: NodeOptions): Problem[] => {
 };
 
 /** Throws one `ConfigError` that lists every problem. The node does not run before `start`. */
-export const createNode = (options: NodeOptions): GreenwaveNode => {
+export const createNode = (
+  options: NodeOptions,
+  machines: NodeMachines = concerns,
+): GreenwaveNode => {
   const problems = problemsOf(options);
   if (problems.length > 0) throw new ConfigError(problems);
-  return compose(options);
+  return compose(options, machines);
 };
 
 /** A contract that another group agreed on is not valid in this one. */
@@ -221,9 +221,7 @@ const audience = routingTableOf(concerns, {
   wire: wireEvents,
 });
 
-const audienceAlone = withoutSharers(audience);
-
-const compose = (options: NodeOptions): GreenwaveNode => {
+const compose = (options: NodeOptions, machines: NodeMachines): GreenwaveNode => {
   const { id, district, store, clock = realClock, wall = Date.now } = options;
   const { name, discovery, links, plans } = district;
   const stored = storedIn(store.recovered);
@@ -325,9 +323,8 @@ const compose = (options: NodeOptions): GreenwaveNode => {
   watchers.push(operator.takeAnswer);
 
   const put = createBusQueue({
-    audience: isCompiled() && !(intersection && isShared(intersection)) ? audienceAlone : audience,
+    audience,
     receiver: (concern) => actor.system.get(concern),
-    spared: isCompiled() ? sparedAt(id) : undefined,
     now: clock.now,
     trace,
     stopwatch: options.stopwatch,
@@ -352,6 +349,7 @@ const compose = (options: NodeOptions): GreenwaveNode => {
   const actor = createActor(
     nodeMachine.provide({
       actors: {
+        ...machines,
         bus: busActor(concerns, send),
         clock: clockActor(clock, timeOfDay, (event) => lookFirst(event, 'clock')),
         storage: storageActor(store, (event) => send(event, 'storage')),
@@ -400,7 +398,6 @@ const compose = (options: NodeOptions): GreenwaveNode => {
       ...(options.inspect && { inspect: options.inspect }),
     },
   );
-  if (isCompiled()) actor.system.scheduler = schedulerOn(clock);
   /** What waits until the node has said goodbye. */
   const leaving: (() => void)[] = [];
   actor.system.get('membership')?.subscribe({

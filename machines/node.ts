@@ -28,32 +28,34 @@ import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
 import { witnessMachine } from './shared-intersection/witness.ts';
 import { phasesMachine } from './signal-control/phases.ts';
-import { concern } from './steps.ts';
 import type { Stored } from './stored-state.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
 
 /** The machines of a node, in the order in which they receive an event. */
 export const concerns = {
-  contract: concern(contractMachine),
-  membership: concern(membershipMachine),
-  genesis: concern(genesisMachine),
-  merge: concern(mergeMachine),
-  detector: concern(detectorMachine),
-  election: concern(electionMachine),
-  replica: concern(replicaMachine),
-  lease: concern(leaseMachine),
-  enrolment: concern(enrolmentMachine),
-  electorate: concern(electorateMachine),
-  timekeeper: concern(timekeeperMachine),
-  coordination: concern(coordinationMachine),
-  orders: concern(ordersMachine),
-  demand: concern(demandMachine),
-  schedule: concern(scheduleMachine),
-  holder: concern(holderMachine),
-  arrivals: concern(arrivalsMachine),
-  phases: concern(phasesMachine),
-  witness: concern(witnessMachine),
+  contract: contractMachine,
+  membership: membershipMachine,
+  genesis: genesisMachine,
+  merge: mergeMachine,
+  detector: detectorMachine,
+  election: electionMachine,
+  replica: replicaMachine,
+  lease: leaseMachine,
+  enrolment: enrolmentMachine,
+  electorate: electorateMachine,
+  timekeeper: timekeeperMachine,
+  coordination: coordinationMachine,
+  orders: ordersMachine,
+  demand: demandMachine,
+  schedule: scheduleMachine,
+  holder: holderMachine,
+  arrivals: arrivalsMachine,
+  phases: phasesMachine,
+  witness: witnessMachine,
 } as const;
+
+/** A node's machines by name: `concerns`, or copies of them. */
+export type NodeMachines = typeof concerns;
 
 /** What a node gets at its start. */
 export interface NodeInput {

@@ -26,7 +26,6 @@ import { type Create, live, storesIn } from './incarnations.ts';
 import { InspectorStream } from './inspector-client.ts';
 import { followKeyFile, INSECURE, isInsecure, type KeyOptions, keyringOf } from './keys/keyring.ts';
 import { lampsAt } from './lamp-driver-client.ts';
-import { chooseSteps } from './machine-steps.ts';
 import { MissingNodes } from './missing-nodes.ts';
 import { NodeFigures } from './node-status.ts';
 import { sensorsAt } from './sensor-socket.ts';
@@ -78,10 +77,7 @@ export interface RunNodeOptions extends KeyOptions {
   readonly through?: (transport: Transport) => Transport;
   /** The URL of an inspector, which receives all statecharts. */
   readonly inspect?: string;
-  /**
-   * Whether XState's own interpreter steps the machines, for all nodes of this process from then on.
-   * It does the same and takes longer.
-   */
+  /** @deprecated Has no effect: a node always runs on XState's own interpreter. */
   readonly reference?: boolean;
 }
 
@@ -127,7 +123,6 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     journal({ t: Date.now(), node: id, kind: 'error', message });
     if (alarm !== undefined) current?.alarms.raise(alarm, message);
   };
-  chooseSteps({ reference: options.reference === true, report: trouble });
   const keyring = keyringOf(district.name, address, options);
   const open = storesIn(options.data, trouble);
   const store = await open();

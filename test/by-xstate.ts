@@ -1,5 +1,10 @@
-/** Lets XState's own interpreter step all machines in the tests that begin with this file. */
-import '../machines/node.ts';
-import { interpretMachines } from '../machines/steps.ts';
+/**
+ * Setup of the `reference` project: turns `compiled` into a no-op, so that simulations and the model
+ * checker run on XState's own interpreter. `interpreter-choice.test.ts` verifies the effect.
+ */
+import { vi } from 'vitest';
 
-interpretMachines();
+vi.mock(import('../simulation/stepper/compiled-machine.ts'), async (importOriginal) => ({
+  ...(await importOriginal()),
+  compiled: <Machine>(machine: Machine): Machine => machine,
+}));

@@ -55,11 +55,8 @@ export const receiversOf = (
   return hearers.includes(asker) ? [asker] : nobody;
 };
 
-/**
- * A first-in-first-out queue: `handle` is called for one event at a time and may add more. It is also
- * shown the event that waits next.
- */
-export const createQueue = <E>(handle: (event: E, next?: E) => void): ((event: E) => void) => {
+/** A first-in-first-out queue: `handle` is called for one event at a time and may add more. */
+export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void) => {
   const waiting: E[] = [];
   let isHandling = false;
   return (event) => {
@@ -67,7 +64,7 @@ export const createQueue = <E>(handle: (event: E, next?: E) => void): ((event: E
     if (isHandling) return;
     isHandling = true;
     try {
-      while (waiting.length > 0) handle(waiting.shift() as E, waiting.at(0));
+      while (waiting.length > 0) handle(waiting.shift() as E);
     } finally {
       isHandling = false;
     }
@@ -86,13 +83,9 @@ export interface Stopwatch {
   end(event: OnBus): void;
 }
 
-/** The receivers that do not need an event, given the one that waits behind it. */
-export type Spared = (event: OnBus, next?: OnBus) => readonly string[] | undefined;
-
 export interface QueueOptions {
   readonly audience: RoutingTable;
   readonly receiver: (id: string) => { send(event: OnBus): void } | undefined;
-  readonly spared?: Spared | undefined;
   readonly now: () => number;
   /** Called with every stamped event and the actor that emitted it, before any receiver gets it. */
   readonly observe: (event: OnBus, by?: string) => void;
@@ -108,20 +101,16 @@ export interface QueueOptions {
 export const createBusQueue = ({
   audience,
   receiver,
-  spared,
   now,
   observe,
   trace,
   stopwatch,
 }: QueueOptions) => {
-  const put = createQueue<OnBus>((event, next) => {
+  const put = createQueue<OnBus>((event) => {
     trace?.begin(event);
     stopwatch?.begin(event);
     try {
-      const without = spared?.(event, next);
-      for (const id of receiversOf(audience, event)) {
-        if (!without?.includes(id)) receiver(id)?.send(event);
-      }
+      for (const id of receiversOf(audience, event)) receiver(id)?.send(event);
     } finally {
       stopwatch?.end(event);
       trace?.end();

@@ -272,11 +272,8 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter } = admitted;
-    // A `decode` may share its message among nodes. Frozen ones are those of a simulation: keys from
-    // a real network are kept from the copier, which makes functions of them.
-    const heard = Object.isFrozen(message)
-      ? stamped(message, at)
-      : Object.assign({}, message, { at });
+    // `decode` may share one message among several nodes, so the message is copied.
+    const heard = stamped(message, at);
     (heard as { counter?: number }).counter = counter;
     this.#options.deliver(heard as Heard);
   }

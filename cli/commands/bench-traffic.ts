@@ -18,9 +18,7 @@ import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readFailure } from '../../runtime/files/system-errors.ts';
-import { complain } from '../../runtime/io/live-output.ts';
 import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   type RedClearance,
@@ -124,7 +122,6 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   });
 
 const run = async (folder: string, options: Options): Promise<boolean> => {
-  chooseSteps({ report: complain });
   const { heldOut } = options;
   const files =
     heldOut === undefined

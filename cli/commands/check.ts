@@ -7,9 +7,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { complain } from '../../runtime/io/live-output.ts';
 import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import type { Model } from '../../simulation/model-checker/model.ts';
 import { models } from '../../simulation/model-checker/models/all-models.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -58,7 +56,6 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
     },
   })
   .action(async (names: readonly string[], options: Options) => {
-    chooseSteps({ report: complain });
     const chosen = choose(names);
     if (options.list) {
       list(chosen, options);

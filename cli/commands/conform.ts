@@ -9,9 +9,7 @@ import pc from 'picocolors';
 import { realClock } from '../../actors/bus/clock.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { complain } from '../../runtime/io/live-output.ts';
 import { type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import { type Findings, tryNode } from '../../simulation/conformance/trial.ts';
 import type { Verdict } from '../../simulation/conformance/verdicts.ts';
 import type { Address } from '../../transport/transport.ts';
@@ -81,7 +79,6 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
     },
   })
   .action(async (target: Address, file: string | undefined, options: Options) => {
-    chooseSteps({ report: complain });
     const { name, timing, discovery } = readDistrict(file ?? shippedDistrict);
     const { interface: own, seed, steps, wait, leave } = options;
     const keys = keyringOf(name, own, options);

@@ -26,9 +26,7 @@ import { CONTROLS, INTERSECTIONS_MAX } from '../../protocol/district/district.ts
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { complain } from '../../runtime/io/live-output.ts';
 import { jsonPrinter, printer, rerunWith } from '../../runtime/io/process-io.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import type { Span } from '../../simulation/traffic/lamp-strip.ts';
 import { corridorThrough } from '../../visualizer/diagrams/diagrams.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -143,7 +141,6 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   });
 
 const run = async (file: string, options: Options): Promise<boolean> => {
-  chooseSteps({ report: complain });
   const outcome = await asOperatorError(() => driveScenario(file, options));
   const print = printer();
   const settings = settingsOf(options);

@@ -10,9 +10,7 @@ import Table from 'cli-table3';
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { complain } from '../../runtime/io/live-output.ts';
 import { printer } from '../../runtime/io/process-io.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import type { Coverage, ElementKind } from '../../simulation/test-generator/coverage.ts';
 import { allMachines } from '../../simulation/test-generator/event-domains/all-machines.ts';
 import { type Generated, generatePaths } from '../../simulation/test-generator/generate.ts';
@@ -66,7 +64,6 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
     },
   })
   .action(async (names: readonly string[], options: Options) => {
-    chooseSteps({ report: complain });
     const { chart, output, check, coverage } = options;
     if (!check && !coverage) {
       makeWritableFolder(output);

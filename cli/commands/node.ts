@@ -40,7 +40,6 @@ import {
   interfaceOption,
   keyFileArguments,
   keyFileOption,
-  referenceOption,
   ttlOption,
   wholeNumber,
 } from '../options/options.ts';
@@ -64,7 +63,6 @@ interface Options extends KeyOptions {
   readonly data?: string;
   readonly lamps?: string;
   readonly inspect?: string;
-  readonly reference?: true;
   readonly json?: true;
   readonly contents?: true;
   readonly crashes?: string;
@@ -89,7 +87,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     'Unix socket of the lamp driver, or `own` to wait for that of the intersection (default: that one; it is started if there is none)',
   )
   .addOption(inspectOption())
-  .addOption(referenceOption())
+  .option('--reference', 'deprecated, no effect: a node always runs on XState’s own interpreter')
   .option('--json', 'print the journal as JSON lines')
   .addOption(contentsOption())
   .addOption(eventLogOption())
@@ -183,7 +181,6 @@ const runUntilStopped = async (
     ...(insecure && { insecure }),
     ...(data !== undefined && { data }),
     ...(inspect !== undefined && { inspect }),
-    reference: options.reference === true,
     lamps: lampsAt({
       door: { path: lamps.path },
       now: clock.now,

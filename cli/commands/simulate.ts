@@ -10,7 +10,6 @@ import pc from 'picocolors';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { jsonPrinter, printer, rerunWith, startGreenwave } from '../../runtime/io/process-io.ts';
-import { chooseSteps } from '../../runtime/machine-steps.ts';
 import type { Sharers } from '../../simulation/district/shared-town.ts';
 import { type FaultLevel, faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
 import {
@@ -137,7 +136,6 @@ no violation; settled 0.1 s after the last fault or sooner`,
   });
 
 const run = (options: Options): Promise<boolean> => {
-  chooseSteps({ reference: options.reference === true, report: log });
   if (options.city !== undefined) {
     return runCity({
       seed: options.seed,
@@ -145,6 +143,7 @@ const run = (options: Options): Promise<boolean> => {
       faults: options.faults,
       durationMs: durationMsOf(options),
       districts: options.city,
+      reference: options.reference === true,
       isJson: options.json === true,
       print: printer(),
       tell: progress(),
@@ -166,6 +165,7 @@ const plan = (seed: number, options: Options): SimulateOptions => ({
   ...(options.orders && { orders: true }),
   ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
   ...(options.only && { only: options.only }),
+  ...(options.reference && { reference: true }),
 });
 
 /** The arguments that determine a run, as they are typed. */

@@ -91,7 +91,7 @@ export const inspectOption = (): Option =>
     .preset(INSPECTOR_URL)
     .argParser(webSocket);
 
-/** `--reference`, an option of the commands whose own process steps machines. */
+/** `--reference`: runs a simulation on XState's own interpreter instead of the stepper. */
 export const referenceOption = (): Option =>
   new Option(
     '--reference',

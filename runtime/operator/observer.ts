@@ -27,9 +27,7 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { complain } from '../io/live-output.ts';
 import { assertOperator, type KeyOptions, keyringOf } from '../keys/keyring.ts';
-import { chooseSteps } from '../machine-steps.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import { newIncarnation, newStoreId } from '../store/level-store.ts';
 import { remedyFor } from './status-listener.ts';
@@ -126,7 +124,6 @@ const observe = async (
     fail = reject;
   });
   failed.catch(() => {});
-  chooseSteps({ report: complain });
   const node = createNode({
     decode,
     id: `operator-${newStoreId()}`,

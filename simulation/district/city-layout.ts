@@ -3,6 +3,7 @@
  * disk and a transport.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
+import type { NodeMachines } from '../../machines/node.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Seal } from '../../protocol/cluster/message-authentication.ts';
@@ -33,6 +34,7 @@ export interface LayoutOptions {
   readonly virtual: VirtualClock;
   readonly network: MemoryNetwork;
   readonly district: District;
+  readonly machines: NodeMachines;
   readonly invariants: Invariants;
   readonly journal?: ((line: JournalLine) => void) | undefined;
   readonly hasContents: boolean;
@@ -115,6 +117,7 @@ const createCityNode = (
   return new CityNode({
     id,
     district,
+    machines: options.machines,
     clock,
     disk: new Disk({ clock: virtual, random: random(seed, `disk ${id}`) }),
     cabinet,

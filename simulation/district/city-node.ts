@@ -6,10 +6,11 @@
  * receives nothing.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
-import { createNode, type GreenwaveNode } from '../../actors/node.ts';
+import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
 import type { Foresight } from '../../actors/observability/foresight.ts';
 import type { HearSensors } from '../../actors/sensors.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { NodeMachines } from '../../machines/node.ts';
 import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
@@ -27,6 +28,7 @@ import { EventLoop, type HostClock } from './simulated-host.ts';
 export interface CityNodeOptions {
   readonly id: string;
   readonly district: District;
+  readonly machines: NodeMachines;
   readonly clock: HostClock;
   readonly disk: Disk;
   readonly cabinet: Cabinet | undefined;
@@ -105,7 +107,7 @@ export class CityNode {
     const store = disk.open(loop.enqueue, () => this.#handleExit(loop), { wallMs, known });
     const observed = this.#observedAs(store.incarnation);
     this.observed = observed;
-    const node = createNode({
+    const options: NodeOptions = {
       id,
       district,
       store,
@@ -131,7 +133,8 @@ export class CityNode {
       yielded,
       outlived,
       outbids: this.#incarnationBumps,
-    });
+    };
+    const node = createNode(options, this.#options.machines);
     node.watch((event) => heard(observed, event));
     this.#standing = 'running';
     this.#loop = loop;

@@ -7,6 +7,7 @@
  * promises have resolved before it lets more time pass. Nothing else in a node waits for a promise.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
+import { concerns } from '../../machines/node.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
@@ -16,6 +17,7 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
 import { Invariants } from '../checks/invariants.ts';
+import { compiledNodeMachines } from '../stepper/compiled-copies.ts';
 import { type ClockErrors, createCityNodes } from './city-layout.ts';
 import type { CityNode } from './city-node.ts';
 import { faultNotes } from './fault-notes.ts';
@@ -40,6 +42,8 @@ export interface CityOptions {
   readonly seal?: Seal | undefined;
   /** Called with the lamps of an intersection at every change. */
   readonly shown?: (seen: LampsSeen) => void;
+  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  readonly reference?: boolean | undefined;
 }
 
 /** Counts what was done to a city, for the summary of a run. */
@@ -121,6 +125,7 @@ export class City {
       virtual: this.#clock,
       network: this.network,
       district: this.district,
+      machines: rest.reference ? concerns : compiledNodeMachines(),
       invariants: this.invariants,
       journal,
       hasContents: rest.hasContents ?? false,

@@ -12,9 +12,9 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
-import { steppedAsInNode } from '../../machines/steps.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
+import { compileCopy } from '../stepper/compiled-copies.ts';
 import type { Normalise } from './context-normal-form.ts';
 import { Interner } from './interner.ts';
 
@@ -66,7 +66,7 @@ export class PureMachine {
   #effects: Effect[] = [];
 
   constructor(machine: AnyStateMachine, erase?: Normalise) {
-    this.#machine = steppedAsInNode(machine);
+    this.#machine = compileCopy(machine);
     this.#normalise = erase;
   }
 

@@ -41,6 +41,8 @@ export interface SimulateOptions {
   readonly orders?: boolean;
   /** The faults of the seed's schedule that happen, by their positions; all by default. */
   readonly only?: readonly number[];
+  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  readonly reference?: boolean | undefined;
   readonly journal?: (line: JournalLine) => void;
   /** Called now and then with the virtual time that has passed and the end of the run. */
   readonly progress?: (nowMs: number, untilMs: number) => void;
@@ -97,7 +99,7 @@ const CHECK_MS = 100;
 /** The faults of the seed's schedule that happen in this run. */
 export const faultsOf = (options: SimulateOptions): Fault[] => {
   const { seed, durationMs, faults, apart, only } = options;
-  const { ids } = createCity({ seed, district: districtOf(options) });
+  const { ids } = createCity({ seed, district: districtOf(options), reference: options.reference });
   const when = { seed, nodes: ids, untilMs: durationMs };
   const first = apart ? [initialPartition(when)] : [];
   const schedule = [...first, ...drawSchedule({ ...when, level: faults })];
@@ -111,6 +113,7 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   const city = createCity({
     seed,
     district: districtOf(options),
+    reference: options.reference,
     ...(clocks && { clocks }),
     ...(journal && { journal }),
   });

@@ -39,8 +39,6 @@ export interface Step {
   event: EventObject;
   snapshot: Snapshot;
   active: Active;
-  /** Copies a context of this machine. */
-  readonly copy: (context: object) => Record<string, unknown>;
 }
 
 /** Replaces the step's snapshot by the one after the action, in the same state. */
@@ -96,7 +94,7 @@ const assignIn = (step: Step, assignment: unknown, params: unknown): void => {
     const change = changes[key];
     const value = !isComputed && typeof change === 'function' ? change(given, params) : change;
     if (value !== undefined && Object.is(value, next[key])) continue;
-    if (next === context) next = step.copy(context);
+    if (next === context) next = { ...context };
     next[key] = value;
   }
   step.snapshot = snapshotAfter(snapshot, next, step.active);

@@ -17,7 +17,6 @@ import {
   type Transition,
 } from './chart.ts';
 import { type Candidate, type Choice, CompiledChart, type Configuration } from './configuration.ts';
-import { copier } from './copier.ts';
 
 type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
 
@@ -29,6 +28,9 @@ const isForXState = ({ status }: Snapshot, { type }: EventObject) =>
     (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 
 const known = new WeakSet<AnyStateMachine>();
+
+/** Whether the stepper, not XState's interpreter, runs this machine. */
+export const isCompiled = (machine: AnyStateMachine): boolean => known.has(machine);
 
 /**
  * Gives a machine a faster `transition`, and returns it. Throws an error that names what it does not
@@ -83,7 +85,6 @@ const none: readonly Transition[] = [];
 class Stepper {
   readonly #chart: CompiledChart;
   readonly #iterationsMax: number;
-  readonly #copy = copier();
 
   constructor(chart: Chart) {
     this.#chart = new CompiledChart(chart);
@@ -93,7 +94,7 @@ class Stepper {
   /** Handles an event, and all that follows from it without another one. */
   step(snapshot: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
     const active = this.#chart.of(snapshot);
-    const step: Moving = { scope, raised: [], event, snapshot, active, copy: this.#copy };
+    const step: Moving = { scope, raised: [], event, snapshot, active };
     take(answersIn(step), step);
     let isEventlessDue = true;
     for (let count = 1; ; count += 1) {

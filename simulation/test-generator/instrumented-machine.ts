@@ -14,7 +14,7 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
-import { steppedAsInNode } from '../../machines/steps.ts';
+import { compiled, isCompiled } from '../stepper/compiled-machine.ts';
 import { guardText, type TransitionElement, transitionsOf } from './chart-elements.ts';
 
 /** An effect that a step asks for, in order. */
@@ -49,6 +49,12 @@ interface CheckableGuard {
   readonly check: (snapshot: unknown, at: unknown, self: unknown) => boolean;
 }
 
+/** Copies a machine. The copy is compiled only if the original is. */
+const copyOf = (machine: AnyStateMachine): AnyStateMachine => {
+  const copy = machine.provide({});
+  return isCompiled(machine) ? compiled(copy) : copy;
+};
+
 export class InstrumentedMachine {
   readonly machine: AnyStateMachine;
   readonly transitions: readonly TransitionElement[];
@@ -65,7 +71,7 @@ export class InstrumentedMachine {
 
   /** With `isInstrumented: false` nothing is recorded, and the machine is used as it is. */
   constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
-    this.machine = steppedAsInNode(isInstrumented ? machine.provide({}) : machine);
+    this.machine = isInstrumented ? copyOf(machine) : machine;
     this.transitions = transitionsOf(this.machine);
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));
     this.targets = new Map(this.transitions.flatMap(({ name, to }) => (to ? [[name, to]] : [])));

@@ -3,9 +3,8 @@
  * machines of a simulated city hear. Both take turns within one run.
  */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
-import { concerns } from '../../machines/node.ts';
 import { simulate } from '../../simulation/scenarios/run-seed.ts';
-import { compiled } from '../../simulation/stepper/compiled-machine.ts';
+import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
 
 /** Steps of each machine that are repeated, and how often. */
 const STEPS_MAX = 2_000;
@@ -49,8 +48,8 @@ const timeOf = (transit: Transit, steps: readonly Recorded[]): number => {
 };
 
 export const stepCosts = async (): Promise<StepCost[]> => {
-  const machines: AnyStateMachine[] = Object.values(concerns);
-  const ours = machines.map((machine) => compiled(machine).transition as unknown as Transit);
+  const machines: AnyStateMachine[] = Object.values(compiledNodeMachines());
+  const ours = machines.map((machine) => machine.transition as unknown as Transit);
   const steps = await recordSteps(machines);
   return machines.map((machine, k) => {
     const byXState = (Object.getPrototypeOf(machine) as { transition: Transit }).transition;

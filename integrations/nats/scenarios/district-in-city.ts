@@ -34,6 +34,8 @@ export interface DistrictInCityOptions {
   readonly faults: FaultLevel;
   /** Whether the district has gateways; its lamps do not depend on it. */
   readonly isInCity?: boolean;
+  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  readonly reference?: boolean | undefined;
   readonly journal?: (line: JournalLine) => void;
   readonly progress?: (nowMs: number, untilMs: number) => void;
 }
@@ -62,6 +64,7 @@ export const simulateDistrictInCity = async (
   const city = createCity({
     seed,
     district: town(nodes),
+    reference: options.reference,
     ...(clocks && { clocks }),
     journal: (line) => {
       for (const listen of hear) listen(line);

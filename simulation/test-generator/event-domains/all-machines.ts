@@ -1,6 +1,7 @@
 /** All machines of a node, each with the event domain that its tests are generated from. */
 import type { AnyStateMachine } from 'xstate';
-import { concerns, nodeMachine } from '../../../machines/node.ts';
+import { nodeMachine } from '../../../machines/node.ts';
+import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { arrivals } from './arrivals.ts';
 import { contract } from './contract.ts';
@@ -53,7 +54,7 @@ export interface TestableMachine {
 }
 
 export const allMachines: readonly TestableMachine[] = Object.entries({
-  ...concerns,
+  ...compiledNodeMachines(),
   node: nodeMachine,
 }).map(([name, machine]) => {
   const eventDomain = eventDomains[name];

@@ -1,11 +1,11 @@
 /** Every event that simulated cities hear leads to the same with a compiled machine as by XState. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { concerns } from '../../../machines/node.ts';
 import { type SimulateOptions, simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
 import { type Comparison, compareSteps } from './both-ways.ts';
 
 const comparison: Comparison = { steps: 0, differences: [] };
-const machines = Object.values(concerns).map((machine) => ({
+const machines = Object.values(compiledNodeMachines()).map((machine) => ({
   machine,
   transition: machine.transition,
 }));

@@ -2,8 +2,6 @@
 
 import { describe, expect, test } from 'vitest';
 import { createActor, createMachine, fromCallback } from 'xstate';
-import { concerns } from '../../../machines/node.ts';
-import { steppedAsInNode } from '../../../machines/steps.ts';
 import { compiled } from '../../../simulation/stepper/compiled-machine.ts';
 
 describe('a machine is refused by the name of what it has', () => {
@@ -22,15 +20,6 @@ test('a machine stays the same object, and is compiled once', () => {
   expect(compiled(machine)).toBe(machine);
   const { transition } = machine;
   expect(compiled(machine).transition).toBe(transition);
-});
-
-test('tools compile copies of a node’s machines, and leave those of users to XState', () => {
-  const ofUser = createMachine({ id: 'election' });
-  const byXState = ofUser.transition;
-  expect(steppedAsInNode(ofUser).transition).toBe(byXState);
-  const copy = concerns.election.provide({});
-  const { transition } = copy;
-  expect(steppedAsInNode(copy).transition).not.toBe(transition);
 });
 
 test('a guard that throws is named with its state and event', () => {

@@ -1,0 +1,23 @@
+/**
+ * Compiled copies of the machines, for simulation, model checking and test generation. `compiled`
+ * modifies its argument, and the originals must stay as they are: real nodes run them on XState's
+ * own interpreter, possibly in the same process.
+ */
+import type { AnyStateMachine } from 'xstate';
+import { concerns, type NodeMachines } from '../../machines/node.ts';
+import { compiled } from './compiled-machine.ts';
+
+/** Returns a compiled copy of a machine and leaves the original unchanged. */
+export const compileCopy = <Machine extends AnyStateMachine>(machine: Machine): Machine =>
+  // Without new implementations, `provide` returns a machine of the same type.
+  compiled(machine.provide({}) as Machine);
+
+let cache: NodeMachines | undefined;
+
+/** Compiled copies of a node's machines. They are created on first use and shared by all nodes. */
+export const compiledNodeMachines = (): NodeMachines => {
+  cache ??= Object.fromEntries(
+    Object.entries(concerns).map(([name, machine]) => [name, compileCopy(machine)]),
+  ) as NodeMachines;
+  return cache;
+};

@@ -1,0 +1,39 @@
+/** The exported machines are plain XState machines, whatever else runs in the process. */
+import { expect, test } from 'vitest';
+import { type AnyStateMachine, createMachine, StateMachine } from 'xstate';
+import * as library from '../../index.ts';
+import { PureMachine } from '../../simulation/model-checker/pure-machine.ts';
+import { InstrumentedMachine } from '../../simulation/test-generator/instrumented-machine.ts';
+
+const machines = Object.values<unknown>(library).filter(
+  (value): value is AnyStateMachine => value instanceof StateMachine,
+);
+
+/** The own properties of a machine, with the name of each method. XState binds its methods. */
+const shapeOf = (machine: AnyStateMachine): string[] =>
+  Object.entries(machine).map(([key, value]) =>
+    typeof value === 'function' ? `${key}: ${value.name}` : key,
+  );
+
+const plainShape = shapeOf(createMachine({}));
+
+test('importing the library leaves every exported machine as XState created it', () => {
+  expect(machines).toHaveLength(Object.keys(library.concerns).length + 1);
+  for (const machine of machines) expect(shapeOf(machine), machine.id).toEqual(plainShape);
+});
+
+test('simulation, model checking and test generation do not modify an exported machine', async () => {
+  const definitions = () => machines.map((machine) => JSON.stringify(machine.definition));
+  const before = definitions();
+  await library.simulate({ seed: 1, nodes: 2, durationMs: 1_000, faults: 'none' });
+  for (const machine of Object.values(library.concerns)) {
+    new PureMachine(machine);
+    new InstrumentedMachine(machine);
+  }
+  for (const machine of machines) expect(shapeOf(machine), machine.id).toEqual(plainShape);
+  expect(definitions()).toEqual(before);
+});
+
+test('the comparison detects a compiled machine', () => {
+  expect(shapeOf(library.compiled(createMachine({})))).not.toEqual(plainShape);
+});

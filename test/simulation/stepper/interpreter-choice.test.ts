@@ -1,0 +1,54 @@
+/**
+ * Which interpreter runs the machines. This file runs in the `virtual` project, which uses the
+ * stepper, and in the `reference` project, which must not.
+ */
+import { expect, type TestContext, test } from 'vitest';
+import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { concerns } from '../../../machines/node.ts';
+import { type CityOptions, createCity } from '../../../simulation/district/city.ts';
+import { simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { compileCopy, compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
+import { isCompiled } from '../../../simulation/stepper/compiled-machine.ts';
+
+const names = Object.keys(concerns) as (keyof typeof concerns)[];
+
+const usesStepper = ({ task }: TestContext): boolean => task.file.projectName !== 'reference';
+
+/** The machines that a simulated node is running. */
+const runningMachines = async (options: Partial<CityOptions>): Promise<AnyStateMachine[]> => {
+  const city = createCity({ seed: 1, district: 1, ...options });
+  city.start();
+  await city.run(1_000);
+  return names.map((name) => (city.place('n1').stateOf(name) as AnyMachineSnapshot).machine);
+};
+
+test('a simulated node runs copies of the machines', async (context) => {
+  const machines = await runningMachines({});
+  expect(machines.map(isCompiled)).toEqual(names.map(() => usesStepper(context)));
+  for (const [index, name] of names.entries()) expect(machines[index]).not.toBe(concerns[name]);
+});
+
+test('a simulated node runs the exported machines if `reference` is set', async () => {
+  const machines = await runningMachines({ reference: true });
+  expect(machines.filter(isCompiled)).toEqual([]);
+  for (const [index, name] of names.entries()) expect(machines[index]).toBe(concerns[name]);
+});
+
+test('the model checker’s copies are compiled, except in the reference project', (context) => {
+  expect(isCompiled(compileCopy(concerns.election))).toBe(usesStepper(context));
+});
+
+test.for([true, false])('`simulate` passes on `reference: %s`', async (reference, context) => {
+  const copy = compiledNodeMachines().election;
+  const { transition } = copy;
+  context.onTestFinished(() => {
+    copy.transition = transition;
+  });
+  let isCopyUsed = false;
+  copy.transition = (...args) => {
+    isCopyUsed = true;
+    return transition(...args);
+  };
+  await simulate({ seed: 1, nodes: 1, durationMs: 1_000, faults: 'none', reference });
+  expect(isCopyUsed).toBe(!reference);
+});
