@@ -1,20 +1,12 @@
-/**
- * What users of release 0.1 have works with the current program: a program that uses the library,
- * and the stores of a district. Both are kept as data in the repository.
- */
+/** Programs, stores and event logs of earlier releases work with the built package. */
 import { execFile, execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { hasReleases, RELEASES, releasedFile } from '../released/releases.ts';
 import { ROOT } from '../source-text.ts';
 import { Bench } from './processes.ts';
-
-const released = fileURLToPath(new URL('../../../shared/released/98450e7/', import.meta.url));
-const isThere = existsSync(released);
-if (!isThere)
-  console.log('left out: the program and stores of ../shared/released, which is absent');
 
 let bench: Bench;
 beforeEach(() => {
@@ -22,39 +14,76 @@ beforeEach(() => {
 });
 afterEach(() => bench.clear());
 
-test.skipIf(!isThere)('a program that was written for the release runs', async () => {
-  const modules = bench.path('node_modules');
-  mkdirSync(modules);
-  symlinkSync(ROOT, join(modules, 'greenwave'));
-  symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
-  const program = bench.path('client.mjs');
-  copyFileSync(join(released, 'client.mjs'), program);
-  const args = [program, join(released, 'arterial.json')];
-  const { stdout } = await promisify(execFile)(process.execPath, args);
-  expect(stdout).toMatch(/^ran: \d+ changes of lamps/);
-});
+const runNode = async (...args: string[]) =>
+  (await promisify(execFile)(process.execPath, args)).stdout;
 
-test.skipIf(!isThere)(
-  'a district goes on from the stores that the release wrote',
-  async () => {
-    execFileSync('tar', ['xzf', join(released, 'store.tgz'), '-C', bench.path('.')]);
-    const file = join(released, 'arterial.json');
-    const up = bench.start('up', file, '--data', bench.path('store'), '--json', '--no-page');
-    const plan = 'kept-by-98450e7';
-    /** The plan of the first green of each node. */
-    const firstPlans = () => {
-      const plans = new Map<string, string | undefined>();
-      for (const line of up.lines) {
-        if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
-        if (!plans.has(line.node)) plans.set(line.node, line.event.plan);
-      }
-      return [...plans.values()];
-    };
-    await up.until('a green at every intersection', () => firstPlans().length === 6, 90_000);
-    expect(firstPlans()).toEqual(Array(6).fill(plan));
-    up.signal('SIGINT');
-    expect(await up.ended(45_000)).toBe(0);
-    expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
-  },
-  120_000,
-);
+const unpackStores = (release: string) =>
+  execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', bench.path('.')]);
+
+/** Runs the stored district until `count` nodes have started a green, and returns its journal. */
+const resume = async (release: string, count: number) => {
+  unpackStores(release);
+  const file = releasedFile(release, 'arterial.json');
+  const up = bench.start('up', file, '--data', bench.path('store'), '--json', '--no-page');
+  const events = () =>
+    up.lines.flatMap((line) =>
+      line.kind === 'fact' ? [{ ...line.event, emitter: line.node }] : [],
+    );
+  const firstPlans = () => {
+    const plans = new Map<string, string | undefined>();
+    for (const event of events()) {
+      if (event.type === 'phases.changed' && !plans.has(event.emitter))
+        plans.set(event.emitter, event.plan);
+    }
+    return plans;
+  };
+  await up.until('the first greens', () => firstPlans().size >= count, 90_000);
+  up.signal('SIGINT');
+  expect(await up.ended(45_000)).toBe(0);
+  expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
+  return { firstPlans: Object.fromEntries(firstPlans()), lines: up.lines };
+};
+
+const samePlanAt = (nodes: string[], plan: string) =>
+  Object.fromEntries(nodes.map((node) => [node, plan]));
+
+describe.skipIf(!hasReleases)('earlier releases', () => {
+  test.each(RELEASES)('a program written against $release runs', async ({ release }) => {
+    const modules = bench.path('node_modules');
+    mkdirSync(modules);
+    symlinkSync(ROOT, join(modules, 'greenwave'));
+    symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
+    const program = bench.path('client.mjs');
+    copyFileSync(releasedFile(release, 'client.mjs'), program);
+    const output = await runNode(program, releasedFile(release, 'arterial.json'));
+    expect(output).toMatch(/^ran: \d+ changes of lamps/);
+  });
+
+  test('a district resumes from the stores of 98450e7 with its plan', async () => {
+    const { firstPlans } = await resume('98450e7', 6);
+    expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], 'kept-by-98450e7'));
+  }, 120_000);
+
+  test('a district resumes from the stores of 29cc434 with its plan and its flash order', async () => {
+    const { firstPlans, lines } = await resume('29cc434', 5);
+    expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n4', 'n5', 'n6'], 'progression+1'));
+    const lampsAtA3 = lines.flatMap((line) =>
+      line.kind === 'lamps' && line.intersection === 'a3' ? Object.values(line.lamps) : [],
+    );
+    expect(lampsAtA3).toContain('flashingAmber');
+    expect(lampsAtA3).not.toContain('green');
+  }, 120_000);
+
+  test('an event log of 29cc434 is printed as that release printed it', async () => {
+    unpackStores('29cc434');
+    const output = await runNode(
+      join(ROOT, 'dist/bin/greenwave.js'),
+      'event-log',
+      'a3',
+      releasedFile('29cc434', 'arterial.json'),
+      '--event-log',
+      bench.path('event-log'),
+    );
+    expect(output).toBe(readFileSync(releasedFile('29cc434', 'a3-events.csv'), 'utf8'));
+  });
+});

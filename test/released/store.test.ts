@@ -1,16 +1,14 @@
-/** Stores that release 0.1 wrote open whole: the vote, the cluster and every entry of the log. */
+/** Stores written by earlier releases open whole: the vote, the cluster and every entry of the log. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { openLevelStore } from '../../index.ts';
+import { hasReleases, RELEASES, releasedFile } from './releases.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-/** Stores of six nodes, beside the repository where it is developed. */
-const six = here('../../../shared/released/98450e7/store.tgz');
-if (!existsSync(six)) console.log('left out: the stores of ../shared/released, which is absent');
 
 const folder = (): string => {
   const path = mkdtempSync(join(tmpdir(), 'greenwave-released-'));
@@ -34,20 +32,20 @@ test('the store of a node that adopted a plan is read as the release read it', a
   expect(JSON.parse(JSON.stringify(await recoveredFrom(path)))).toEqual(released);
 });
 
-test.skipIf(!existsSync(six))(
-  'so are those of six nodes, whose logs end with one plan',
-  async () => {
+test.skipIf(!hasReleases).each(RELEASES)(
+  'the six stores of $release open with all $entries log entries',
+  async ({ release, entries, plan }) => {
     const path = folder();
-    execFileSync('tar', ['xzf', six, '-C', path]);
-    const nodes = readdirSync(join(path, 'store'));
+    execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
+    const nodes = readdirSync(join(path, 'store')).filter((name) => /^n\d$/.test(name));
     expect(nodes).toHaveLength(6);
     for (const node of nodes) {
       const { log } = await recoveredFrom(join(path, 'store', node));
       const plans = log.entries.flatMap(({ command }) =>
         command.kind === 'plan.adopt' ? [command.plan.id] : [],
       );
-      expect(log.entries, node).toHaveLength(20);
-      expect(plans.at(-1), node).toBe('kept-by-98450e7');
+      expect(log.entries, node).toHaveLength(entries);
+      expect(plans.at(-1), node).toBe(plan);
     }
   },
 );

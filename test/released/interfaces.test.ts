@@ -1,0 +1,54 @@
+/** Every export, command, option and npm script of an earlier release still exists. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import * as library from '../../index.ts';
+import { commands } from '../cli/all-commands.ts';
+import { ROOT } from '../source-text.ts';
+import { hasReleases, RELEASES, releasedFile } from './releases.ts';
+
+const exportedNames = (source: string): string[] =>
+  [...source.matchAll(/^export (?:type )?\{([^}]+)\}|^export (?:type|const) (\w+)/gm)]
+    .flatMap(([, list, name = '']) => list?.split(',') ?? [name])
+    .map((name) => name.trim().replace(/^\w+ as /, ''))
+    .filter((name) => name !== '');
+
+const readSource = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+
+describe.skipIf(!hasReleases).each(RELEASES)('release $release', ({ release }) => {
+  const read = (name: string) => readFileSync(releasedFile(release, name), 'utf8');
+
+  test('its exported values still exist', () => {
+    const names: string[] = JSON.parse(read('exports.json'));
+    expect(names.length).toBeGreaterThan(40);
+    expect(names.filter((name) => !(name in library))).toEqual([]);
+  });
+
+  test('its exported types still exist', () => {
+    const names = exportedNames(read('greenwave.d.ts'));
+    const current = exportedNames(readSource('index.ts'));
+    expect(names.length).toBeGreaterThan(100);
+    expect(names.filter((name) => !current.includes(name))).toEqual([]);
+  });
+
+  test('its commands still accept their options', () => {
+    const released: { name: string; options: string[] }[] = JSON.parse(read('commands.json'));
+    expect(released.length).toBeGreaterThan(20);
+    const missing = released.flatMap(({ name, options }) => {
+      const command = commands.find((one) => one.name() === name);
+      if (!command) return [name];
+      const accepted = command.options.map(({ long }) => long);
+      return options
+        .filter((flags) => !accepted.includes(/--[\w-]+/.exec(flags)?.[0]))
+        .map((flags) => `${name} ${flags}`);
+    });
+    expect(missing).toEqual([]);
+  });
+
+  test('its npm scripts still exist', () => {
+    const { scripts } = JSON.parse(readSource('package.json'));
+    const names = read('scripts.txt').trim().split(/\s+/);
+    expect(names.length).toBeGreaterThan(20);
+    expect(names.filter((name) => !(name in scripts))).toEqual([]);
+  });
+});
