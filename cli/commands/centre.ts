@@ -2,18 +2,19 @@
  * `greenwave centre`: shows all districts of a city on one page, as their gateways (`greenwave city`)
  * tell it over NATS. It changes nothing, and no district waits for it.
  */
+
 import pc from 'picocolors';
 import { CityReader } from '../../integrations/nats/centre/city-reader.ts';
 import { CityState, type DistrictNews } from '../../integrations/nats/centre/city-state.ts';
 import { CityStream } from '../../integrations/nats/centre/city-stream.ts';
 import type { Happening } from '../../integrations/nats/centre/happenings.ts';
 import { placesIn } from '../../integrations/nats/centre/places-file.ts';
-import { connectToNats } from '../../integrations/nats/client/connection.ts';
+import { connectToNats, type NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { livePrinter } from '../../runtime/io/live-output.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { type NatsOptions, natsOptions } from '../options/nats-options.ts';
+import { natsOptions } from '../options/nats-options.ts';
 import { wholeNumber } from '../options/options.ts';
 import { timeOfDay } from '../output/journal-text.ts';
 

@@ -3,10 +3,11 @@
  * `greenwave watch` does, commands it for operators at the centre and for corridors, and tells
  * districts at its borders which vehicles come.
  */
+
 import { randomUUID } from 'node:crypto';
 import pc from 'picocolors';
 import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
-import { connectToNats } from '../../integrations/nats/client/connection.ts';
+import { connectToNats, type NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { BOUND_MS_MAX } from '../../integrations/nats/corridor/time-reference.ts';
 import { CorridorMember, corridorName } from '../../integrations/nats/gateway/corridor-member.ts';
 import { forwardLog } from '../../integrations/nats/gateway/log-forwarder.ts';
@@ -23,7 +24,7 @@ import { stopSignal } from '../../runtime/io/process-io.ts';
 import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { type NatsOptions, natsOptions } from '../options/nats-options.ts';
+import { natsOptions } from '../options/nats-options.ts';
 import {
   districtArgument,
   eventLogOption,

@@ -5,40 +5,19 @@
  * runs, it removes the latch that the driver left.
  */
 
-import { connect } from 'node:net';
-import { cabinetSocket, isAnswered } from '../../cabinet/address.ts';
-import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
-import { hearLines } from '../../cabinet/lines.ts';
-import { clearWord, lineOf, readLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { latchFolder } from '../../runtime/files/state-folder.ts';
-import { assertUnlimited, namedKeyring } from '../../runtime/keys/keyring.ts';
-import type { Keyring } from '../../transport/keyring.ts';
+import { clearLatch } from '../../runtime/operator/clear-latch.ts';
 import { chosenIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument, keyFileOption } from '../options/options.ts';
-
-/** How long the driver may take to answer. In milliseconds. */
-const ANSWER_MS_MAX = 5_000;
+import { clearText } from '../output/clear-text.ts';
+import { printResult } from '../output/result.ts';
 
 interface Options {
   readonly socket?: string;
   readonly latch?: string;
   readonly keyFile?: string;
   readonly json?: true;
-}
-
-/** The result, as printed with `--json`. */
-interface ClearResult {
-  readonly intersection: string;
-  /** Whether a driver runs and has answered. */
-  readonly isRunning: boolean;
-  /** Why the intersection was latched; null if it was not. */
-  readonly reason: string | null;
-  readonly isCleared: boolean;
-  /** Why it stays latched. */
-  readonly refused?: string;
 }
 
 export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
@@ -66,70 +45,9 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
     },
   })
   .action(async (id: string, file: string, options: Options) => {
-    const result = await clear(id, file, options);
-    process.stdout.write(`${options.json ? JSON.stringify(result) : textOf(result)}\n`);
+    const district = readDistrict(file);
+    chosenIntersections(file, district, [id]);
+    const result = await clearLatch(district, id, options);
+    printResult(result, options, clearText);
     if (result.refused !== undefined) process.exitCode = 1;
   });
-
-/** Asks the driver to clear the latch, or removes the latch where no driver runs. */
-export const clear = async (id: string, file: string, options: Options): Promise<ClearResult> => {
-  const district = readDistrict(file);
-  chosenIntersections(file, district, [id]);
-  const path = options.socket ?? cabinetSocket(district, id);
-  const keyring = namedKeyring(district.name, options);
-  assertUnlimited(keyring, options);
-  if (await isAnswered(path)) return askDriver(path, id, keyring);
-  const kept = latchFile(options.latch ?? latchFolder(district), id);
-  const reason = await readLatch(kept);
-  if (reason === undefined) {
-    const looked = `no lamp driver of ${id} answers at ${path}, and there is no latch ${kept}`;
-    throw new OperatorError(`${looked}; say --socket or --latch as the driver was told`);
-  }
-  const common = { intersection: id, isRunning: false, reason };
-  return writeLatch(kept, undefined).then(
-    () => ({ ...common, isCleared: true }),
-    ({ message }: Error) => {
-      const refused = `${kept} cannot be removed: ${message}`;
-      return { ...common, isCleared: false, refused };
-    },
-  );
-};
-
-const askDriver = (path: string, intersection: string, keyring?: Keyring): Promise<ClearResult> =>
-  new Promise((resolve) => {
-    const socket = connect({ path });
-    const end = (what: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
-      socket.destroy();
-      resolve({ intersection, isRunning: true, ...what });
-    };
-    const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
-    const remedy = 'its process may be stopped; start it anew, and clear again';
-    socket.setTimeout(ANSWER_MS_MAX, () => fail(`the lamp driver does not answer; ${remedy}`));
-    socket.on('error', ({ message }) => fail(`the lamp driver does not answer: ${message}`));
-    socket.on('close', () => fail('the lamp driver hung up'));
-    hearLines(socket, (text) => {
-      const line = readLineFromDriver(text);
-      if (line?.type === 'lamps.refused') fail(line.reason);
-      if (line?.type === 'lamps.prove') {
-        if (!keyring?.isOperator) fail('this takes the operator’s key: name it with --key-file');
-        else prove(keyring.signed(clearWord(intersection, line.nonce)));
-      }
-      if (line?.type !== 'lamps.cleared') return;
-      const { reason = null, refused } = line;
-      const isCleared = reason !== null && refused === undefined;
-      end({ reason, isCleared, ...(refused !== undefined && { refused }) });
-    });
-    const prove = (proof: string) =>
-      socket.write(lineOf({ type: 'lamps.clear', intersection, proof }));
-    socket.write(lineOf({ type: 'lamps.clear', intersection }));
-  });
-
-const textOf = ({ intersection, isRunning, reason, isCleared, refused }: ClearResult): string => {
-  const was = reason === null ? [] : [`${intersection} was latched to flashing: ${reason}`];
-  if (refused !== undefined) return [...was, `It is not cleared: ${refused}`].join('\n');
-  if (!isCleared) return `${intersection} is not latched: nothing to clear.`;
-  const next = isRunning
-    ? 'Cleared: it shows steady red now, then follows its nodes again.'
-    : 'Cleared: no lamp driver runs; it begins with steady red when it is started.';
-  return [...was, next].join('\n');
-};

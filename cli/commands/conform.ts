@@ -3,12 +3,14 @@
  * which rules of the protocol the node keeps. The node is started as always, with the same district
  * file.
  */
+
 import Table from 'cli-table3';
 import { Argument, InvalidArgumentError } from 'commander';
 import pc from 'picocolors';
 import { realClock } from '../../actors/bus/clock.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
 import { type Findings, tryNode } from '../../simulation/conformance/trial.ts';
 import type { Verdict } from '../../simulation/conformance/verdicts.ts';
@@ -22,7 +24,6 @@ import {
   interfaceOption,
   keyFileOption,
   seconds,
-  warnIfInsecure,
   wholeNumber,
 } from '../options/options.ts';
 

@@ -1,13 +1,7 @@
 /** `greenwave key limit`: makes a key that may order some things only, for a gateway or a colleague. */
 import { Command, Option } from 'commander';
-import {
-  LIMITED_COMMANDS,
-  LIMITED_INTERSECTIONS_MAX,
-  type LimitedCommand,
-  type OperatorLimits,
-} from '../../protocol/cluster/operator-limits.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { createKeyFile, limitedKeyFile, readKeyFile } from '../../runtime/keys/key-file.ts';
+import { LIMITED_COMMANDS, type OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
+import { makeLimitedKey } from '../../runtime/keys/key-creation.ts';
 import { listOf } from '../options/word-list.ts';
 
 interface Options {
@@ -34,21 +28,6 @@ export const limitCommand: Command = new Command('limit')
       `${file} is made, for ${textOf(limits)}. Name it too when you rotate keys.\n`,
     );
   });
-
-/** Creates the file. No intersections mean all. */
-export const makeLimitedKey = (
-  operators: string,
-  file: string,
-  { commands, intersections }: { commands: LimitedCommand[]; intersections: string[] },
-): OperatorLimits => {
-  if (intersections.length > LIMITED_INTERSECTIONS_MAX) {
-    const most = `at most ${LIMITED_INTERSECTIONS_MAX} intersections can be named`;
-    throw new OperatorError(`${most}: make several keys, or one for all`);
-  }
-  const limits = { commands, ...(intersections.length > 0 && { intersections }) };
-  createKeyFile(file, limitedKeyFile(readKeyFile(operators), limits));
-  return limits;
-};
 
 const textOf = ({ commands, intersections }: OperatorLimits): string =>
   `${commands.join(', ')} at ${intersections?.join(', ') ?? 'every intersection'}`;

@@ -3,26 +3,22 @@
  * The district agrees on the call through its log, or `--local` sets the cabinet's own input, which
  * needs no agreement.
  */
-import { callOf, type Leg, type Stop } from '../../protocol/cluster/route.ts';
-import { isShared } from '../../protocol/district/queries.ts';
+
+import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { duration } from '../../runtime/durations.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { setCabinetInput } from '../../runtime/operator/cabinet-input.ts';
 import { agreedLegs, readRoute } from '../../runtime/operator/command-targets.ts';
-import {
-  callText,
-  followCalls,
-  GREEN_MS_MAX,
-  greenText,
-} from '../../runtime/operator/follow-preemption.ts';
-import type { Access, Joining } from '../../runtime/operator/observer.ts';
+import type { DistrictClient } from '../../runtime/operator/district-client.ts';
+import { followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { clearCalls, preemptLocally } from '../../runtime/operator/preemption.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import type { NatsOptions } from '../options/nats-options.ts';
 import { operatorOptions, shortDuration } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
+import { callText, clearedCallText, localCallText } from '../output/preemption-text.ts';
+import { printResult } from '../output/result.ts';
 
 const FOR_S = 60;
 
@@ -86,10 +82,10 @@ a3 W-sr: agreed as entry 49 after 13 ms, to begin after 19.2 s, green after 26.3
       throw new OperatorError('--local uses the cabinet on this host: leave out --nats');
     }
     const district = readDistrict(file);
-    if (options.local) process.exitCode = await local(district, route, options);
+    if (options.local) process.exitCode = await runLocal(district, route, options);
     else {
       process.exitCode = await withDistrict(district, options, (observer) =>
-        agreed(observer, route, options),
+        runInDistrict(observer, route, options),
       );
     }
     process.exit();
@@ -112,76 +108,37 @@ const readWords = (words: readonly string[], { route }: Options) => {
   return { route: [{ intersection, group }], file };
 };
 
-const print = (text: string): void => {
-  process.stdout.write(`${text}\n`);
-};
-
-/** Sets the inputs of the cabinets on this host. */
-const local = async (
+/** Uses the cabinets on this host, prints the result and returns the exit code. */
+const runLocal = async (
   district: District,
   route: readonly Stop[],
   options: Options,
 ): Promise<number> => {
   const active = options.clear !== true;
-  const all = await Promise.all(
-    route.map(async (stop) => {
-      const input = { ...stop, input: 'preempt' as const, active, forMs: options.for * 1000 };
-      const isDone = (lamps: Record<string, string>) => !active || lamps[stop.group] === 'green';
-      const greenMs = await setCabinetInput({ district, input, isDone, limitMs: GREEN_MS_MAX });
-      return { ...stop, greenMs };
-    }),
+  const calls = await preemptLocally(district, route, { active, forMs: options.for * 1000 });
+  printResult({ local: true, cleared: !active, calls }, options, () =>
+    calls.map((call) => localCallText(call, { district, active })).join('\n'),
   );
-  if (options.json) print(JSON.stringify({ local: true, cleared: !active, calls: all }));
-  for (const { intersection, group, greenMs } of options.json ? [] : all) {
-    const what = active ? greenText(greenMs) : 'the input is taken back';
-    print(`${intersection} ${group}: ${what}${howText(district, intersection)}`);
-  }
-  return all.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
+  return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
 };
 
-/** At a shared intersection other nodes must give way, which needs their agreement. */
-const howText = ({ intersections }: District, intersection: string): string => {
-  const found = intersections.find(({ id }) => id === intersection);
-  return found && isShared(found) ? ', asked of the district: several nodes serve it' : '';
-};
-
-/** Commits calls along a route, and does not wait for the lamps. */
-export const preempted = (
-  district: District,
-  joining: Joining,
-  { route, forS }: { route: readonly Stop[]; forS: number },
-): Promise<void> =>
-  withDistrict(district, joining, async (observer) => {
-    const legs = agreedLegs(observer.state(), route, forS);
-    await Promise.all(legs.map((leg) => observer.commit(callOf(leg))));
-  });
-
-const agreed = async (
-  observer: Access,
+/** Uses the district's log, prints the result and returns the exit code. */
+const runInDistrict = async (
+  observer: DistrictClient,
   route: readonly Stop[],
   options: Options,
 ): Promise<number> => {
   const legs = agreedLegs(observer.state(), route, options.for);
-  if (options.clear) return clear(observer, legs, options);
+  if (options.clear) {
+    const calls = await clearCalls(observer, legs);
+    printResult({ local: false, cleared: true, calls }, options, () =>
+      calls.map(clearedCallText).join('\n'),
+    );
+    return 0;
+  }
   const calls = await followCalls(observer, legs);
-  if (options.json) print(JSON.stringify({ local: false, cleared: false, calls }));
-  for (const call of options.json ? [] : calls) print(callText(call));
+  printResult({ local: false, cleared: false, calls }, options, () =>
+    calls.map(callText).join('\n'),
+  );
   return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
-};
-
-const clear = async (
-  observer: Access,
-  legs: readonly Leg[],
-  { json }: Options,
-): Promise<number> => {
-  const cleared = [];
-  for (const { intersection, group, id } of legs) {
-    const { index, ms } = await observer.commit({ kind: 'preempt.clear', id });
-    cleared.push({ intersection, group, id, index, commitMs: ms });
-  }
-  if (json) print(JSON.stringify({ local: false, cleared: true, calls: cleared }));
-  for (const { intersection, group, index, commitMs } of json ? [] : cleared) {
-    print(`${intersection} ${group}: cleared as entry ${index} after ${duration(commitMs)}`);
-  }
-  return 0;
 };

@@ -3,17 +3,16 @@
  * of the plan. The other groups get their time back within the next cycle.
  */
 
+import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { duration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { onStopSignal } from '../../runtime/io/process-io.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { requireGroup } from '../../runtime/operator/command-targets.ts';
-import type { Access } from '../../runtime/operator/observer.ts';
+import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import type { NatsOptions } from '../options/nats-options.ts';
 import { districtArgument, operatorOptions, shortDuration } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
+import { printResult } from '../output/result.ts';
 
 const FOR_S = 45;
 
@@ -45,40 +44,15 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
   })
   .action(async (intersection: string, group: string, file: string, options: Options) => {
     const call = { id: `transit-${newStoreId()}`, intersection, group, forS: options.for };
-    const became = await withDistrict(readDistrict(file), options, (observer) =>
-      favour(observer, call),
+    const result = await withDistrict(readDistrict(file), options, (observer) =>
+      requestPriority(observer, call),
     );
-    const { index, commitMs, greenMs } = became;
+    const { index, commitMs, greenMs } = result;
     const what =
       greenMs === null
         ? `no green within ${options.for} s`
         : `green from ${duration(greenMs)} on, or longer`;
     const text = `${intersection} ${group}: agreed as entry ${index} after ${duration(commitMs)}, ${what}`;
-    process.stdout.write(`${options.json ? JSON.stringify({ ...call, ...became }) : text}\n`);
+    printResult({ ...call, ...result }, options, () => text);
     process.exit(greenMs === null ? 1 : 0);
   });
-
-interface Call {
-  readonly id: string;
-  readonly intersection: string;
-  readonly group: string;
-  readonly forS: number;
-}
-
-/** Commits the call, and waits for its green as long as the call is valid. */
-const favour = async (observer: Access, call: Call) => {
-  requireGroup(observer.state(), call.intersection, call.group);
-  let lit: (atMs: number | null) => void = () => {};
-  const green = new Promise<number | null>((resolve) => {
-    lit = resolve;
-  });
-  observer.onLampStatus((tell) => {
-    if (tell.moment === 'lit' && tell.call === call.id) lit(performance.now());
-  });
-  const sinceMs = performance.now();
-  const { index, ms: commitMs } = await observer.commit({ kind: 'priority.call', ...call });
-  setTimeout(() => lit(null), call.forS * 1000);
-  onStopSignal(() => lit(null));
-  const atMs = await green;
-  return { index, commitMs, greenMs: atMs === null ? null : atMs - sinceMs };
-};

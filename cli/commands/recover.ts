@@ -4,16 +4,16 @@
  * meet it.
  */
 
-import type { Store } from '../../actors/storage.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { namedKeyring } from '../../runtime/keys/keyring.ts';
-import { openStoreThatIs } from '../../runtime/store/level-store.ts';
-import { type Holding, holdingOf, recovered } from '../../runtime/store/new-group.ts';
 import { assertOperatorOf } from '../../runtime/store/operator-key-pin.ts';
+import { recover } from '../../runtime/store/recovery.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { keyFileOption } from '../options/options.ts';
+import { recoveryText } from '../output/recovery-text.ts';
+import { printResult } from '../output/result.ts';
 
 interface Options {
   readonly data: string;
@@ -56,70 +56,5 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
     if (options.yes) assertOperatorOf(options.data, namedKeyring(district.name, options), options);
     const result = await recover(node, options);
-    process.stdout.write(
-      `${options.json ? JSON.stringify(result) : textOf(node, result, options)}\n`,
-    );
+    printResult(result, options, () => recoveryText(node, result, options.data));
   });
-
-interface RecoveryResult extends Holding {
-  readonly store: string;
-  /** The new cluster and store, if the store was recovered. */
-  readonly recovered?: { readonly group: string; readonly store: string };
-}
-
-/** Returns what the store holds and, with `yes`, makes it a cluster of its own. */
-export const recover = async (
-  node: string,
-  { data, yes, byFile }: Options,
-): Promise<RecoveryResult> => {
-  let fail = (_: Error) => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
-  const store = await openStoreThatIs(data, (message) => fail(new OperatorError(message)));
-  try {
-    const holding = { ...holdingOf(store.recovered), store: store.id };
-    if (holding.group === '' && !store.recovered.ballot?.accepted) {
-      throw new OperatorError(
-        `${data} holds no group, so there is nothing to recover: start ${node}`,
-      );
-    }
-    if (!yes) return holding;
-    return {
-      ...holding,
-      recovered: await Promise.race([startNewGroup(node, store, byFile), failed]),
-    };
-  } finally {
-    await store.close();
-  }
-};
-
-const startNewGroup = (node: string, from: Store, isByFile = false) =>
-  new Promise<{ group: string; store: string }>((resolve) => {
-    let now = { group: '', store: '' };
-    from.reset(
-      (store) => {
-        const { group, puts } = recovered(from.recovered, { node, store }, isByFile);
-        now = { group, store };
-        return puts;
-      },
-      () => resolve(now),
-    );
-  });
-
-const textOf = (node: string, result: RecoveryResult, { data }: Options): string => {
-  const { group, generation, lastTerm, lastIndex, snapshotIndex, voters, members, plan } = result;
-  const names = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
-  const held = [
-    `${data} held of ${node}:`,
-    `  group    ${group === '' ? 'none, but a ballot that was under way' : group} (generation ${generation})`,
-    `  log      up to entry ${lastIndex} of term ${lastTerm}; committed for sure up to ${snapshotIndex}`,
-    `  voters   ${names(voters.map((voter) => voter.node))}`,
-    `  members  ${names(members)}`,
-    `  plan     ${plan ?? 'none'}`,
-  ];
-  const next = result.recovered
-    ? `It is group ${result.recovered.group} now, with ${node} as its only voter. Start ${node}, then the others.`
-    : `Nothing was changed. With --yes ${node} begins generation ${generation + 1} as its only voter.`;
-  return [...held, next].join('\n');
-};

@@ -2,18 +2,18 @@
  * `greenwave timetable`: shows when which plan begins, or gives the district another timetable than
  * the hours in its file.
  */
-import Table from 'cli-table3';
-import type { Timetable } from '../../protocol/cluster/timetable.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+
+import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { duration } from '../../runtime/durations.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
+import { LEADER, timetableOf } from '../../runtime/operator/timetable-rows.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import type { NatsOptions } from '../options/nats-options.ts';
 import { operatorOptions } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
-import { LEADER, rowsOf, timetableOf } from '../output/timetable-rows.ts';
+import { printResult } from '../output/result.ts';
+import { timetableText } from '../output/timetable-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly set?: readonly string[];
@@ -51,7 +51,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     exits: { 0: 'shown, or agreed', 2: NOT_DONE },
   })
   .action(async (file: string | undefined, options: Options) => {
-    const { set, fromFile, json } = options;
+    const { set, fromFile } = options;
     if (set && fromFile) throw new OperatorError('--set and --from-file exclude each other');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
@@ -61,8 +61,8 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
         joining,
         async (observer) => observer.state().timetable,
       );
-      print(
-        json ? JSON.stringify({ timetable: timetable ?? null }) : listText(timetable, district),
+      printResult({ timetable: timetable ?? null }, options, () =>
+        timetableText(timetable, district),
       );
       process.exit(0);
     }
@@ -71,28 +71,10 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     const { index, ms } = await withDistrict(district, options, (observer) =>
       observer.commit(command),
     );
-    print(
-      json
-        ? JSON.stringify({ timetable: timetable ?? null, index, commitMs: ms })
-        : `agreed as entry ${index} after ${duration(ms)}`,
+    printResult(
+      { timetable: timetable ?? null, index, commitMs: ms },
+      options,
+      () => `agreed as entry ${index} after ${duration(ms)}`,
     );
     process.exit(0);
   });
-
-const print = (text: string): void => {
-  process.stdout.write(`${text}\n`);
-};
-
-const listText = (timetable: Timetable | undefined, { plans }: District): string => {
-  const table = new Table({ head: ['days', 'from', 'plan'], style: { head: [], border: [] } });
-  if (timetable) {
-    table.push(...rowsOf(timetable));
-    return `${table}`;
-  }
-  const timed = plans.flatMap(({ id, hours }) => (hours ? [{ id, hours }] : []));
-  for (const { id, hours } of timed) {
-    table.push([hours.days?.join(',') ?? 'daily', `${hours.from} to ${hours.to}`, id]);
-  }
-  const own = 'The hours in the district file count.';
-  return timed.length > 0 ? `${own}\n${table}` : `${own} No plan has any: the leader chooses.`;
-};

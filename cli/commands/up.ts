@@ -3,10 +3,12 @@
  * driver. It shows the district live, stops it cleanly, and reports at the end whether unsafe lamps
  * were shown.
  */
+
 import { Option } from 'commander';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { keyringOf } from '../../runtime/keys/keyring.ts';
 import { absence } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -20,7 +22,6 @@ import {
   perHour,
   seconds,
   ttlOption,
-  warnIfInsecure,
   wholeNumber,
 } from '../options/options.ts';
 import { supervisorAddress } from '../options/rsmp-options.ts';

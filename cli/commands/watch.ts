@@ -2,15 +2,14 @@
  * `greenwave watch`: shows a running district in the browser. It joins as an observer and streams
  * what it receives to the page. It changes nothing, does not vote and is in no node's view.
  */
+
 import pc from 'picocolors';
-import { realClock } from '../../actors/bus/clock.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { complain, journalNotice, livePrinter } from '../../runtime/io/live-output.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { ObservedJournal } from '../../runtime/operator/observed-journal.ts';
-import { withObserver } from '../../runtime/operator/observer.ts';
+import { watchDistrict } from '../../runtime/operator/watch-district.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
@@ -21,15 +20,6 @@ import {
   keyFileOption,
   wholeNumber,
 } from '../options/options.ts';
-
-/** How often φ is updated. In milliseconds. */
-const LOOK_MS = 500;
-/**
- * How long nodes report what their lamps show after each request, and how often they are asked, also
- * for their alarms. In milliseconds.
- */
-const FOLLOW_MS = 60_000;
-const ASK_MS = 10_000;
 
 interface Options extends KeyOptions {
   readonly interface: string;
@@ -69,31 +59,13 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
       if (options.json) print(JSON.stringify(line));
       stream.tell(line);
     };
-    const journal = new ObservedJournal({
-      by: 'watch',
-      beatMs: district.timing.beatMs,
-      now: realClock.now,
-      wall: Date.now,
-      write,
-    });
     const server = await servePage(stream, { port: options.pagePort });
     const stopped = stopSignal();
     try {
       const say = options.json ? complain : print;
       say(`${district.name} is shown at ${pc.underline(server.url)} (Ctrl-C ends this)`);
       const keyring = followedKeyring(district.name, options.interface, options, say);
-      const joining = { ...options, keyring, onEvent: journal.record, onlyWatches: true };
-      const watched = withObserver(district, joining, async ({ node }) => {
-        const ask = () => node.survey(FOLLOW_MS, true);
-        ask();
-        const looking = setInterval(() => journal.writeSuspicions(), LOOK_MS);
-        const following = setInterval(ask, ASK_MS);
-        await stopped;
-        clearInterval(looking);
-        clearInterval(following);
-      });
-      // Looking for the district takes a while, and can be stopped too.
-      await Promise.race([stopped, watched]);
+      await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {
       server.close();
     }

@@ -4,14 +4,6 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 
-export interface NatsOptions {
-  readonly nats: string;
-  readonly natsCreds?: string;
-  readonly natsCa?: string;
-  readonly natsCert?: string;
-  readonly natsCertKey?: string;
-}
-
 const serverAddress = (text: string): string => {
   const isKnown = /^(nats|tls):\/\/[^\s/@]+$/.test(text) && URL.canParse(text);
   if (isKnown) return text;

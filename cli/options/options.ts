@@ -2,13 +2,13 @@
  * Options that several commands share, and parsers for option values. Values are checked while they
  * are parsed, so that an error message names the option.
  */
+
 import { isIP } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { Argument, InvalidArgumentError, Option } from 'commander';
-import pc from 'picocolors';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { INSPECTOR_URL } from '../../runtime/inspector-client.ts';
-import { INSECURE, isInsecure, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { type Sharers, sharerCounts } from '../../simulation/district/shared-town.ts';
 import { addressFault } from '../../transport/host-addresses.ts';
 import { natsOptions } from './nats-options.ts';
@@ -158,11 +158,6 @@ export const operatorOptions = (): Option[] => [
   ...natsOptions(false),
   new Option('--json', 'print one JSON object'),
 ];
-
-/** Prints a warning on standard error if strangers could take part. */
-export const warnIfInsecure = (address: string, options: KeyOptions): void => {
-  if (isInsecure(address, options)) process.stderr.write(`${pc.yellow(INSECURE)}\n`);
-};
 
 /** `--crashes`, an option of every long-running command. */
 export const crashesOption = (): Option =>

@@ -1,16 +1,9 @@
 /** Reads the words of `greenwave order`: an intersection, what it is to do, and the district file. */
+
 import { extname } from 'node:path';
-import type { OrderKind } from '../../protocol/cluster/orders.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-
-/** What was ordered, before the district is known. */
-export interface Wish {
-  readonly order: OrderKind | 'normal';
-  readonly of?: string;
-  /** To what a sensor or input is forced; undefined when it counts as it is again. */
-  readonly on?: boolean;
-}
+import type { Wish } from '../../runtime/operator/order-commands.ts';
 
 export interface OrderWords {
   /** Undefined for all intersections. */

@@ -1,9 +1,5 @@
 /** Writes for people when the signals of an intersection turn green. */
-import {
-  changeText,
-  type ExpectedChange,
-  type GroupForecast,
-} from '../../protocol/signal-forecast.ts';
+import { changeText, type GroupForecast } from '../../protocol/signal-forecast.ts';
 
 /** The signal groups that wait, the first one first: `E-l W-l 9 s, S after 12 s, N about 24 s`. */
 export const timesToGreen = (groups: readonly GroupForecast[]): string => {
@@ -17,20 +13,4 @@ export const timesToGreen = (groups: readonly GroupForecast[]): string => {
     texts.set(text, [...(texts.get(text) ?? []), group]);
   }
   return [...texts].map(([text, names]) => `${names.join(' ')} ${text}`).join(', ');
-};
-
-/** The same forecast some time later. */
-export const afterMs = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
-  const later = (inMs: number) => Math.max(0, inMs - Math.round(ms));
-  const laterChange = ({ earliestMs, latestMs, likelyMs, ...rest }: ExpectedChange) => ({
-    ...rest,
-    earliestMs: later(earliestMs),
-    ...(latestMs !== undefined && { latestMs: later(latestMs) }),
-    ...(likelyMs !== undefined && { likelyMs: later(likelyMs) }),
-  });
-  return groups.map(({ greenStart, greenEnd, ...known }) => ({
-    ...known,
-    ...(greenStart && { greenStart: laterChange(greenStart) }),
-    ...(greenEnd && { greenEnd: laterChange(greenEnd) }),
-  }));
 };

@@ -108,8 +108,8 @@ export class Supervisor {
       say: (node, standing) => this.#say(node, { standing }),
       preempt: async (route, forS) => {
         // It brings all machines of a node with it, so it is loaded when somebody asks.
-        const { preempted } = await import('../commands/preempt.ts');
-        return preempted(district, options, { route, forS });
+        const { preemptRoute } = await import('../../runtime/operator/preemption.ts');
+        return preemptRoute(district, options, { route, forS });
       },
       network: this.#network,
       demand: this.#traffic?.demand,

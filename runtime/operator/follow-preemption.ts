@@ -2,16 +2,14 @@
  * Follows preemption calls from the command to the lamps: when each node knew of a call, which
  * nodes gave way, whose right of way had to run out, and when the lamps were green.
  */
-import Table from 'cli-table3';
+
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import { blockingNodes } from '../../machines/shared-intersection/preemptions.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { callOf, type Leg } from '../../protocol/cluster/route.ts';
-import { duration } from '../durations.ts';
 import { onStopSignal } from '../io/process-io.ts';
-
 import { servingNodes } from './command-targets.ts';
-import type { Access } from './observer.ts';
+import type { DistrictClient } from './district-client.ts';
 
 /** How long the lamps may take to show green. In milliseconds. */
 export const GREEN_MS_MAX = 120_000;
@@ -29,7 +27,7 @@ interface NodeTimes {
 }
 
 /** The outcome of a call. */
-interface CallOutcome extends Leg {
+export interface CallOutcome extends Leg {
   readonly index: number;
   /**
    * From the command until it was agreed on, until the first node knew of it, and until the first
@@ -85,7 +83,7 @@ const note = (instants: Map<string, number>, node: string, now: number): void =>
 
 /** Commits every leg, and waits until the lamps have followed them all or `onStop` calls back. */
 export const followCalls = async (
-  observer: Access,
+  observer: DistrictClient,
   legs: readonly Leg[],
   onStop: (stop: () => void) => void = onStopSignal,
 ): Promise<CallOutcome[]> => {
@@ -154,43 +152,3 @@ const outcomeOf = (
     })),
   };
 };
-
-/**
- * The outcome of a call as text, with a table of the nodes where several serve the intersection.
- */
-export const callText = (call: CallOutcome): string => {
-  const { intersection, group, index, commitMs, afterS, nodes } = call;
-  const when = afterS > 0 ? ` to begin after ${afterS} s,` : '';
-  const line = `${intersection} ${group}: agreed as entry ${index} after ${duration(commitMs)},${when} ${outcomeText(call)}`;
-  if (nodes.length < 2) return line;
-  const table = new Table({
-    head: ['node', 'known after', 'gave way after', 'green after'],
-    style: { head: [], border: [] },
-  });
-  const after = (ms: number | null) => (ms === null ? '–' : duration(ms));
-  for (const { node, takenMs, gaveMs, litMs } of nodes) {
-    table.push([node, after(takenMs), after(gaveMs), after(litMs)]);
-  }
-  return `${line}\n${conflictText(call)}\n${table}`;
-};
-
-const outcomeText = ({ greenMs, isCleared, group }: CallOutcome): string => {
-  if (isCleared)
-    return `and cleared: no node that can light ${group} is there, or somebody ended it`;
-  return greenText(greenMs);
-};
-
-/** Which nodes had to give way, and whether they answered. */
-const conflictText = ({ waitedFor: waited, nodes }: CallOutcome): string => {
-  if (waited.length > 0) {
-    const whose = waited.length === 1 ? 'its right' : 'their rights';
-    return `  ${waited.join(', ')} held green in the way and did not answer: ${whose} of way had to run out`;
-  }
-  const isWay = nodes.some(({ gaveMs }) => gaveMs !== null);
-  return isWay ? '  all who held green in the way answered' : '  nothing was in the way';
-};
-
-export const greenText = (greenMs: number | null): string =>
-  greenMs === null
-    ? `no green within ${GREEN_MS_MAX / 1000} s`
-    : `green after ${duration(greenMs)}`;

@@ -6,10 +6,10 @@
  *
  * Rejected: a port for operators at each node, which every node would have to protect.
  */
+
 import { realClock } from '../../actors/bus/clock.ts';
 import { createNode, type GreenwaveNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
-import { warnIfInsecure } from '../../cli/options/options.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { stateAfter } from '../../machines/replicated-state/apply-command.ts';
@@ -27,9 +27,11 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { assertOperator, type KeyOptions, keyringOf } from '../keys/keyring.ts';
+import { warnIfInsecure } from '../keys/insecure-warning.ts';
+import { assertOperator, assertOperator, type KeyOptions, keyringOf, keyringOf } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import { newIncarnation, newStoreId } from '../store/level-store.ts';
+import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
 import { remedyFor } from './status-listener.ts';
 
 /** How long it may take to find a district and to learn its state. In milliseconds. */
@@ -47,53 +49,17 @@ const COMMIT_MS_MAX = 20_000;
 const FOLLOW_MS = 20_000;
 const ASK_MS = 2_000;
 
-export type LampStatus = HeardAs<'phases.tell'>;
-
-/** A command that was agreed on. */
-export interface Committed {
-  readonly index: number;
-  readonly term: number;
-  /** From the proposal until this observer knew of the commit. In milliseconds. */
-  readonly ms: number;
-}
-
-/** What the commands of operators need of a district, whichever way they reach it. */
-export interface Access {
-  /** The replicated state, as far as it is known here. */
-  state(): State;
-  /** The leader, if one is known. */
-  leader(): string | null;
-  /**
-   * Proposes a command until it is committed. Throws an `OperatorError` with every problem if the
-   * district rejects it.
-   */
-  commit(command: Command): Promise<Committed>;
-  /** Tells every node once that somebody sees to what is wrong there. */
-  acknowledge(about: string, by: string): void;
-  /** Calls `listener` for each command that is committed from now on, with the state before it. */
-  onCommit(listener: (command: Command, before: State) => void): void;
-  /** Asks the nodes to report their lamps from now on, and calls `listener` for each report. */
-  onLampStatus(listener: (tell: LampStatus) => void): void;
-  /** Asks the nodes once for their orders and lamps, and to report changes for a while. */
-  survey(forMs: number): void;
-  close(): void;
-}
-
-export interface Observer extends Access {
+export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
   /** The cluster's time, once it is known. */
   commonMs(): number | undefined;
 }
 
-export interface Joining extends KeyOptions {
+export interface Joining extends ClientOptions {
   /** The address of this host to use. */
   readonly interface: string;
   /** The keys, if the caller has read them already. */
   readonly keyring?: Keyring | undefined;
-  /** The caller proposes nothing, so no operator's key is needed. */
-  readonly onlyWatches?: boolean;
-  /** Receives every event of the observer's bus, from the start. */
-  readonly onEvent?: (event: Emitted & { at: number }) => void;
 }
 
 /** Joins a district, runs `act`, and leaves, even after an error. */

@@ -3,23 +3,30 @@
  * nodes that they are followed.
  */
 
-import type { Wish } from '../../cli/options/order-words.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order, OrderKind } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { servingNodes } from './command-targets.ts';
-import type { Access } from './observer.ts';
+import type { DistrictClient } from './district-client.ts';
 import type { OrderReports } from './order-reports.ts';
 
 /** How long a node may take to answer. In milliseconds. */
 export const ANSWER_MS_MAX = 10_000;
 
+/** An order as the operator gave it, before it is validated against the district's state. */
+export interface Wish {
+  readonly order: OrderKind | 'normal';
+  readonly of?: string;
+  /** The forced value of a sensor, input or output; undefined to end the override. */
+  readonly on?: boolean;
+}
+
 export interface Link {
-  readonly observer: Access;
+  readonly observer: DistrictClient;
   readonly reports: OrderReports;
 }
 

@@ -5,7 +5,7 @@
  */
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { onStopSignal } from '../io/process-io.ts';
-import type { Access } from './observer.ts';
+import type { DistrictClient } from './district-client.ts';
 
 /** How often nodes are asked, because a question may be lost. In milliseconds. */
 const ASK_MS = 1_000;
@@ -47,7 +47,7 @@ export class OrderReports {
    * Asks the nodes until `is` holds. Resolves with whether it did within the limit and before a stop
    * signal.
    */
-  async until(access: Access, is: () => boolean, limitMs: number): Promise<boolean> {
+  async until(access: DistrictClient, is: () => boolean, limitMs: number): Promise<boolean> {
     const ask = () => access.survey(FOLLOW_MS);
     if (this.#watchers.size === 0) {
       ask();

@@ -2,11 +2,13 @@
  * Operators' commands at an intersection that three nodes share, with real processes. Their output
  * matches the lamps, and it names a node that holds a conflicting green and cannot be reached.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { callText } from '../../cli/output/preemption-text.ts';
 import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { agreedLegs } from '../../runtime/operator/command-targets.ts';
-import { callText, followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { followCalls } from '../../runtime/operator/follow-preemption.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
 import { lampDistrict } from '../../tools/bench/lamp-district.ts';
 import { Bench, discoveryPort, type Process } from './processes.ts';

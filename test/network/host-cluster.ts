@@ -2,13 +2,14 @@
  * A cluster of real processes. Each node runs on a host of its own, with its lamp driver beside it.
  * The clocks of the hosts always differ by minutes and days, because nothing may depend on them.
  */
+
 import { EventEmitter, once } from 'node:events';
 import { appendFileSync, cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { makeKeys } from '../../cli/commands/key.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { makeKeys } from '../../runtime/keys/key-creation.ts';
 import { Process } from '../e2e/processes.ts';
 import type { Kind } from './districts.ts';
 import { HeldPipe } from './held-pipe.ts';

@@ -4,8 +4,8 @@
  * at another moment of the cycle. The times are those that `greenwave plan` and `greenwave preempt`
  * print.
  */
+
 import { setTimeout as wait } from 'node:timers/promises';
-import { adopt } from '../../cli/commands/plan.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
@@ -14,6 +14,7 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { agreedLegs } from '../../runtime/operator/command-targets.ts';
 import { followCalls } from '../../runtime/operator/follow-preemption.ts';
 import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
+import { adopt } from '../../runtime/operator/plan-adoption.ts';
 import { lampDistrict } from './lamp-district.ts';
 import { LampProcesses } from './lamp-processes.ts';
 import { callSamples, planSamples, type Sample, victimOf } from './lamp-samples.ts';

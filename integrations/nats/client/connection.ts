@@ -8,7 +8,6 @@ import {
   credsAuthenticator,
   type NatsConnection,
 } from '@nats-io/transport-node';
-import type { NatsOptions } from '../../../cli/options/nats-options.ts';
 import { contentOf } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 
@@ -16,6 +15,15 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 const AGAIN_MS = 2_000;
 /** How often the server has to answer. Leaf links are often slow to notice that they are cut. */
 const PING_MS = 10_000;
+
+/** The URL of a NATS server, and the paths of the credentials and TLS files to connect with. */
+export interface NatsOptions {
+  readonly nats: string;
+  readonly natsCreds?: string;
+  readonly natsCa?: string;
+  readonly natsCert?: string;
+  readonly natsCertKey?: string;
+}
 
 const tlsOf = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): ConnectionOptions => {
   if (natsCa === undefined && natsCert === undefined && !nats.startsWith('tls:')) return {};

@@ -3,16 +3,21 @@
  * the state and then for news, again and again, and signs each order with a number that the gateway
  * has given for it.
  */
+
 import { randomUUID } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
-import type { NatsOptions } from '../../../cli/options/nats-options.ts';
 import { stateAfter } from '../../../machines/replicated-state/apply-command.ts';
 import type { Emitted, Heard } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOperator, namedKeyring } from '../../../runtime/keys/keyring.ts';
-import type { Access, Committed, Joining, LampStatus } from '../../../runtime/operator/observer.ts';
+import type {
+  ClientOptions,
+  Committed,
+  DistrictClient,
+  LampStatus,
+} from '../../../runtime/operator/district-client.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
 import { LIFETIME_MS_MAX, type Ordered, orderWord } from '../order-desk.ts';
 import {
@@ -24,7 +29,7 @@ import {
 } from '../questions.ts';
 import { subjectsOf, tokenOf } from '../subjects.ts';
 import { ask, NoAnswerError } from './answers.ts';
-import { connectToNats } from './connection.ts';
+import { connectToNats, type NatsOptions } from './connection.ts';
 
 /** How long an answer may take; that to an order comes when the district has agreed. */
 const ANSWER_MS_MAX = 5_000;
@@ -33,14 +38,14 @@ const AGREED_MS_MAX = 25_000;
 const AGAIN_MS = 500;
 const SILENT_MS_MAX = 15_000;
 
-type RemoteJoining = Omit<Joining, 'interface'> & NatsOptions;
+type RemoteJoining = ClientOptions & NatsOptions;
 type Watch = (event: Emitted & { at: number }) => void;
 
 /** Reaches the district, runs `act`, and leaves, even after an error. */
 export const withRemote = async <T>(
   district: District,
   joining: RemoteJoining,
-  act: (access: Access) => Promise<T>,
+  act: (access: DistrictClient) => Promise<T>,
 ): Promise<T> => {
   const line = await open(district, joining);
   const access = new RemoteAccess(line, joining.onEvent);
@@ -165,7 +170,7 @@ class Line {
   }
 }
 
-class RemoteAccess implements Access {
+class RemoteAccess implements DistrictClient {
   readonly failed: Promise<never>;
   readonly #line: Line;
   readonly #watchers: Watch[];

@@ -2,10 +2,11 @@
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { clear } from '../../../cli/commands/clear.ts';
 import { discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
+import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { latchFolder } from '../../../runtime/files/state-folder.ts';
+import { clearLatch } from '../../../runtime/operator/clear-latch.ts';
 import { quickDistrictFile, temporaryFolder } from '../../cabinet/quick-district.ts';
 
 /** A server at the socket that is no lamp driver. */
@@ -49,7 +50,10 @@ test.each([
   'a driver that %s clears nothing, and the operator is told',
   async (_, take, refused) => {
     const { path, file } = await impostor(take);
-    expect(await clear('crossing', file, { socket: path })).toEqual({ ...failed, refused });
+    expect(await clearLatch(readDistrict(file), 'crossing', { socket: path })).toEqual({
+      ...failed,
+      refused,
+    });
   },
 );
 

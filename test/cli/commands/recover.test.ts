@@ -1,15 +1,16 @@
 /** `greenwave recover` on a real store: what it prints, changes and rejects. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nothingStored, type Store } from '../../../actors/storage.ts';
-import { recover } from '../../../cli/commands/recover.ts';
 import { logKey } from '../../../machines/consensus/log.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
 import { recovered } from '../../../runtime/store/new-group.ts';
+import { recover } from '../../../runtime/store/recovery.ts';
 import { voter } from '../../machines/consensus/log-words.ts';
 
 let folder: string;

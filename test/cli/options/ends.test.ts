@@ -1,6 +1,8 @@
 /** The end of an order as people type it, in the time zone of the district. */
 import { describe, expect, test } from 'vitest';
-import { endText, longDuration, nextTime, timeToCome } from '../../../cli/options/ends.ts';
+import { longDuration, timeToCome } from '../../../cli/options/ends.ts';
+import { endText } from '../../../cli/output/orders-table.ts';
+import { nextTime } from '../../../runtime/operator/order-end.ts';
 
 const BERLIN = 'Europe/Berlin';
 

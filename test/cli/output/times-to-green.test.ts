@@ -1,7 +1,9 @@
 /** How `greenwave status` writes when signals turn green. */
+
 import { expect, test } from 'vitest';
-import { afterMs, timesToGreen } from '../../../cli/output/times-to-green.ts';
+import { timesToGreen } from '../../../cli/output/times-to-green.ts';
 import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
+import { afterMs } from '../../../runtime/operator/district-status.ts';
 
 const likely = (earliestMs: number, latestMs: number, likelyMs: number) => ({
   earliestMs,

@@ -1,6 +1,6 @@
 /** The rows in which people write a timetable. */
 import { expect, test } from 'vitest';
-import { rowsOf, timetableOf } from '../../../cli/output/timetable-rows.ts';
+import { rowsOf, timetableOf } from '../../../runtime/operator/timetable-rows.ts';
 
 const plans = ['rush', 'night'].map((id) => ({ id, cycleS: 60, intersections: [] }));
 

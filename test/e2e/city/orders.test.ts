@@ -2,12 +2,12 @@
  * Operators' commands reach a district of real processes through a real NATS server, with the same
  * results as beside it, and what was recorded on the way has no effect.
  */
+
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { makeKeys } from '../../../cli/commands/key.ts';
-import { makeLimitedKey } from '../../../cli/commands/limited-key.ts';
 import { ask } from '../../../integrations/nats/client/answers.ts';
 import { subjectsOf, tokenOf } from '../../../integrations/nats/subjects.ts';
+import { makeKeys, makeLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
 import { type Running, startDistrict } from '../district.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';

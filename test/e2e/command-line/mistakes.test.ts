@@ -2,11 +2,12 @@
  * A user's mistake ends a command with exit code 2 and one message that names place and remedy,
  * never with a stack trace.
  */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys } from '../../../cli/commands/key.ts';
+import { makeKeys } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort } from '../processes.ts';
 

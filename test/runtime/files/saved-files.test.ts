@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeKeys } from '../../../cli/commands/key.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { makeKeys } from '../../../runtime/keys/key-creation.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { crossing } from '../../cabinet/crossing.ts';
 

@@ -12,8 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeKeys, repair, rotate } from '../../../cli/commands/key.ts';
+import { makeKeys } from '../../../runtime/keys/key-creation.ts';
 import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
+import { repair, rotate } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, followKeyFile, keyringOf } from '../../../runtime/keys/keyring.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';

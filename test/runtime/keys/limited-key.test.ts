@@ -3,9 +3,9 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys, rotate } from '../../../cli/commands/key.ts';
-import { makeLimitedKey } from '../../../cli/commands/limited-key.ts';
+import { makeKeys, makeLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
+import { rotate } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
 import { assertOperatorOf, noteOperators } from '../../../runtime/store/operator-key-pin.ts';
 import { Keyring } from '../../../transport/keyring.ts';

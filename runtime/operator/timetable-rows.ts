@@ -1,8 +1,11 @@
-/** The rows of `greenwave timetable`: on which days a plan begins, and when. */
+/**
+ * Converts between a timetable and its rows of days, time and plan, such as `mon-fri 07:00 rush`.
+ */
+
 import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { HOUR } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { OperatorError } from '../files/operator-error.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 /** Stands for no plan: the leader chooses. */

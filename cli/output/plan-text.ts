@@ -1,0 +1,27 @@
+/** Formats the results of `greenwave plan`. */
+
+import Table from 'cli-table3';
+import { duration } from '../../runtime/durations.ts';
+import type { PlanResult } from '../../runtime/operator/plan-adoption.ts';
+import type { Released } from '../../runtime/operator/plan-change.ts';
+import { nodeTimesText, optionalDuration } from './node-times.ts';
+
+export const releasedText = ({ released, index, term, commitMs, plan }: Released): string =>
+  `${released} is given back as entry ${index} of term ${term}, after ${duration(commitMs)}. In force now: ${plan}`;
+
+export const planText = ({ plan, index, term, commitMs, nodes }: PlanResult): string => {
+  const table = new Table({
+    head: ['node', 'intersection', 'known after', 'lamps after', 'first stage'],
+    style: { head: [], border: [] },
+  });
+  for (const { node, intersection, takenMs, litMs, stage, onCall } of nodes) {
+    const lit = litMs === null && onCall ? 'when called' : optionalDuration(litMs);
+    table.push([node, intersection, optionalDuration(takenMs), lit, stage ?? '–']);
+  }
+  return [
+    `plan ${plan} is agreed as entry ${index} of term ${term}, after ${duration(commitMs)}`,
+    `  known at      ${nodeTimesText(nodes.map(({ takenMs }) => takenMs))}`,
+    `  in effect at  ${nodeTimesText(nodes.map(({ litMs }) => litMs))}`,
+    String(table),
+  ].join('\n');
+};

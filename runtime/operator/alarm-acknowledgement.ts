@@ -1,0 +1,44 @@
+/** Acknowledges an active alarm, and collects the confirmations of the nodes that have it. */
+import type { HeardAs } from '../../protocol/cluster/event.ts';
+import type { DistrictClient } from './district-client.ts';
+
+/** The acknowledgement is a datagram and may be lost, so it is retried until the timeout. */
+const RETRY_MS = 500;
+const TIMEOUT_MS = 3_000;
+
+export interface AcknowledgedAlarm {
+  readonly alarm: string;
+  readonly nodes: readonly string[];
+}
+
+export class AlarmAcknowledgement {
+  readonly #about: string;
+  readonly #by: string;
+  /** The nodes that confirmed the acknowledgement, by kind of alarm. */
+  readonly #confirmed = new Map<string, Set<string>>();
+
+  /** `about` is the intersection, sensor or node of the alarm; `by` is the operator's name. */
+  constructor(about: string, by: string) {
+    this.#about = about;
+    this.#by = by;
+  }
+
+  /** Records confirmations. Pass this function as the client's `onEvent`. */
+  record = (event: { readonly type: string }): void => {
+    if (event.type !== 'node.alarms') return;
+    const { from, alarms } = event as HeardAs<'node.alarms'>;
+    for (const { alarm, about = from, by } of alarms) {
+      if (about !== this.#about || by !== this.#by) continue;
+      this.#confirmed.set(alarm, (this.#confirmed.get(alarm) ?? new Set()).add(from));
+    }
+  };
+
+  /** Sends the acknowledgement until a node confirms it. The result is empty after a timeout. */
+  async send(client: DistrictClient): Promise<AcknowledgedAlarm[]> {
+    for (let k = 0; k < TIMEOUT_MS / RETRY_MS && this.#confirmed.size === 0; k += 1) {
+      client.acknowledge(this.#about, this.#by);
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+    return [...this.#confirmed].map(([alarm, nodes]) => ({ alarm, nodes: [...nodes].sort() }));
+  }
+}

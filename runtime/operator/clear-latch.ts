@@ -1,0 +1,92 @@
+/**
+ * Clears the flashing latch of an intersection. If a lamp driver is running, it performs the reset
+ * and reports the result. Otherwise the latch file is removed.
+ */
+
+import { connect } from 'node:net';
+import { cabinetSocket, isAnswered } from '../../cabinet/address.ts';
+import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
+import { hearLines } from '../../cabinet/lines.ts';
+import { clearWord, lineOf, readLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { Keyring } from '../../transport/keyring.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { latchFolder } from '../files/state-folder.ts';
+import { assertUnlimited, type KeyOptions, namedKeyring } from '../keys/keyring.ts';
+
+/** How long the driver may take to answer. In milliseconds. */
+const ANSWER_MS_MAX = 5_000;
+
+export interface ClearOptions extends KeyOptions {
+  /** The Unix socket of the lamp driver; by default that of the intersection. */
+  readonly socket?: string;
+  /** The directory of the latch file, used if no driver is running. */
+  readonly latch?: string;
+}
+
+/** The result, as printed with `--json`. */
+export interface ClearResult {
+  readonly intersection: string;
+  /** Whether a driver runs and has answered. */
+  readonly isRunning: boolean;
+  /** Why the intersection was latched; null if it was not. */
+  readonly reason: string | null;
+  readonly isCleared: boolean;
+  /** Why it stays latched. */
+  readonly refused?: string;
+}
+
+/** Asks the driver to clear the latch, or removes the latch where no driver runs. */
+export const clearLatch = async (
+  district: District,
+  id: string,
+  options: ClearOptions,
+): Promise<ClearResult> => {
+  const path = options.socket ?? cabinetSocket(district, id);
+  const keyring = namedKeyring(district.name, options);
+  assertUnlimited(keyring, options);
+  if (await isAnswered(path)) return askDriver(path, id, keyring);
+  const kept = latchFile(options.latch ?? latchFolder(district), id);
+  const reason = await readLatch(kept);
+  if (reason === undefined) {
+    const looked = `no lamp driver of ${id} answers at ${path}, and there is no latch ${kept}`;
+    throw new OperatorError(`${looked}; say --socket or --latch as the driver was told`);
+  }
+  const common = { intersection: id, isRunning: false, reason };
+  return writeLatch(kept, undefined).then(
+    () => ({ ...common, isCleared: true }),
+    ({ message }: Error) => {
+      const refused = `${kept} cannot be removed: ${message}`;
+      return { ...common, isCleared: false, refused };
+    },
+  );
+};
+
+const askDriver = (path: string, intersection: string, keyring?: Keyring): Promise<ClearResult> =>
+  new Promise((resolve) => {
+    const socket = connect({ path });
+    const end = (what: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
+      socket.destroy();
+      resolve({ intersection, isRunning: true, ...what });
+    };
+    const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
+    const remedy = 'its process may be stopped; start it anew, and clear again';
+    socket.setTimeout(ANSWER_MS_MAX, () => fail(`the lamp driver does not answer; ${remedy}`));
+    socket.on('error', ({ message }) => fail(`the lamp driver does not answer: ${message}`));
+    socket.on('close', () => fail('the lamp driver hung up'));
+    hearLines(socket, (text) => {
+      const line = readLineFromDriver(text);
+      if (line?.type === 'lamps.refused') fail(line.reason);
+      if (line?.type === 'lamps.prove') {
+        if (!keyring?.isOperator) fail('this takes the operator’s key: name it with --key-file');
+        else prove(keyring.signed(clearWord(intersection, line.nonce)));
+      }
+      if (line?.type !== 'lamps.cleared') return;
+      const { reason = null, refused } = line;
+      const isCleared = reason !== null && refused === undefined;
+      end({ reason, isCleared, ...(refused !== undefined && { refused }) });
+    });
+    const prove = (proof: string) =>
+      socket.write(lineOf({ type: 'lamps.clear', intersection, proof }));
+    socket.write(lineOf({ type: 'lamps.clear', intersection }));
+  });

@@ -1,0 +1,183 @@
+/**
+ * Computes the status of a district from the messages of its nodes: clusters, roles, alarms,
+ * orders and signal forecasts.
+ */
+
+import { realClock } from '../../actors/bus/clock.ts';
+import { arrivalsOf, phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { alarmRows, type SharedAlarm } from '../../protocol/alarm-rows.ts';
+import type { HeardAs } from '../../protocol/cluster/event.ts';
+import type { Order } from '../../protocol/cluster/orders.ts';
+import { canonicalJson } from '../../protocol/digest.ts';
+import { lan } from '../../protocol/district/timing.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { HeardNodes, ReceivedStatus } from './heard-nodes.ts';
+
+export interface NodeStatus {
+  readonly node: string;
+  readonly district: string | null;
+  readonly group: string;
+  readonly intersection: string | null;
+  readonly address: string | null;
+  readonly incarnation: number;
+  readonly role: 'leader' | 'backup' | 'leaderless' | 'no group';
+  readonly leader: string | null;
+  readonly term: number;
+  readonly commit: number;
+  readonly phi: number;
+  /** Digests of the contract in force at the node, and of the next one during a change. */
+  readonly contract: string | null;
+  readonly nextContract: string | null;
+}
+
+export interface NodeForecast {
+  readonly node: string;
+  readonly intersection: string;
+  /** Times count from now. */
+  readonly groups: readonly GroupForecast[];
+}
+
+/** The summary of one cluster. `group` is empty for the nodes that belong to none. */
+export interface ClusterStatus {
+  readonly group: string;
+  readonly district: string | null;
+  readonly view: readonly string[];
+  readonly leader: string | null;
+  readonly term: number;
+  readonly commit: number;
+  /** Node ids by configuration digest. */
+  readonly contract: Readonly<Record<string, readonly string[]>>;
+  readonly nextContract: Readonly<Record<string, readonly string[]>>;
+}
+
+export interface DistrictStatus {
+  readonly groups: readonly ClusterStatus[];
+  readonly nodes: readonly NodeStatus[];
+  readonly alarms: readonly SharedAlarm[];
+  readonly orders: readonly Order[];
+  readonly forecasts: readonly NodeForecast[];
+}
+
+/** Summarises the received messages. If `only` is given, other districts are omitted. */
+export const computeStatus = (known: HeardNodes, only: District | undefined): DistrictStatus => {
+  const { beatMs } = only?.timing ?? lan();
+  const nodes = statusOf(known.nodes, beatMs).filter(
+    (node) => !only || node.district === null || node.district === only.name,
+  );
+  const reports = [...known.alarms.values()].filter((one) => !only || one.district === only.name);
+  return {
+    groups: clustersOf(nodes),
+    nodes,
+    alarms: alarmRows(
+      reports.flatMap(({ from: node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
+    ),
+    orders: ordersOf(reports),
+    forecasts: forecastsOf(known.forecasts.values(), only),
+  };
+};
+
+/**
+ * Whether the status suggests that multicast is blocked: no node responded, or only a single node
+ * that has not found any peers either.
+ */
+export const isIsolated = ({ nodes }: DistrictStatus): boolean =>
+  nodes.length <= 1 && nodes.every(({ group }) => group === '');
+
+const statusOf = (witnessed: ReadonlyMap<string, ReceivedStatus>, beatMs: number): NodeStatus[] => {
+  const now = performance.now();
+  return [...witnessed]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
+      const arrivals = arrivalsOf(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
+      // In a large district only leaders send heartbeats to all nodes. The others are known by
+      // their announcements.
+      const word = beat ?? announce;
+      const leader = word?.leader ?? null;
+      const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
+      return {
+        node,
+        district: announce?.district ?? null,
+        group: word?.group ?? '',
+        intersection: announce?.intersection?.id ?? null,
+        address: announce ? `${announce.host}:${announce.port}` : null,
+        incarnation: word?.incarnation ?? 0,
+        role: word && word.group !== '' ? role : 'no group',
+        leader,
+        term: word?.term ?? 0,
+        commit: beat?.commit ?? 0,
+        phi: beat ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10) : 0,
+        contract: announce?.contract ?? null,
+        nextContract: announce?.next ?? null,
+      };
+    });
+};
+
+const clustersOf = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
+  [...new Set(nodes.map(({ group }) => group))].sort().map((group) => {
+    const members = nodes.filter((node) => node.group === group);
+    const term = Math.max(...members.map((node) => node.term));
+    const leader = members.find((node) => node.role === 'leader' && node.term === term);
+    return {
+      group,
+      district: members.find((node) => node.district !== null)?.district ?? null,
+      view: members.map(({ node }) => node),
+      leader: leader?.node ?? null,
+      term,
+      commit: Math.max(...members.map(({ commit }) => commit)),
+      contract: nodesByContract(members, 'contract'),
+      nextContract: nodesByContract(members, 'nextContract'),
+    };
+  });
+
+/**
+ * The nodes by the contract that they report. There is more than one contract during a change, and
+ * when a change has not reached every node.
+ */
+const nodesByContract = (members: readonly NodeStatus[], key: 'contract' | 'nextContract') => {
+  const digests = [...new Set(members.flatMap((node) => node[key] ?? []))].sort();
+  return Object.fromEntries(
+    digests.map((digest) => [
+      digest,
+      members.flatMap((one) => (one[key] === digest ? one.node : [])),
+    ]),
+  );
+};
+
+const forecastsOf = (
+  told: Iterable<HeardAs<'node.forecast'>>,
+  named: District | undefined,
+): NodeForecast[] => {
+  const now = realClock.now();
+  return [...told]
+    .filter(({ district }) => !named || district === named.name)
+    .map(({ from: node, intersection, groups, at }) => ({
+      node,
+      intersection,
+      groups: afterMs(groups, now - at),
+    }))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+};
+
+/** What stands by order. Where several nodes serve an intersection, each of them says the same. */
+const ordersOf = (told: readonly { readonly orders?: readonly Order[] }[]): Order[] => [
+  ...new Map(
+    told.flatMap(({ orders = [] }) => orders).map((order) => [canonicalJson(order), order]),
+  ).values(),
+];
+
+/** The same forecast some time later. */
+export const afterMs = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
+  const later = (inMs: number) => Math.max(0, inMs - Math.round(ms));
+  const laterChange = ({ earliestMs, latestMs, likelyMs, ...rest }: ExpectedChange) => ({
+    ...rest,
+    earliestMs: later(earliestMs),
+    ...(latestMs !== undefined && { latestMs: later(latestMs) }),
+    ...(likelyMs !== undefined && { likelyMs: later(likelyMs) }),
+  });
+  return groups.map(({ greenStart, greenEnd, ...known }) => ({
+    ...known,
+    ...(greenStart && { greenStart: laterChange(greenStart) }),
+    ...(greenEnd && { greenEnd: laterChange(greenEnd) }),
+  }));
+};

@@ -1,0 +1,61 @@
+/**
+ * Places and clears preemption calls, through the district's log or at the cabinets on this host.
+ * `follow-preemption.ts` tracks a call until the lamps are green.
+ */
+import { callOf, type Leg, type Stop } from '../../protocol/cluster/route.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import { setCabinetInput } from './cabinet-input.ts';
+import { agreedLegs } from './command-targets.ts';
+import type { DistrictClient } from './district-client.ts';
+import { GREEN_MS_MAX } from './follow-preemption.ts';
+import { type Joining, withObserver } from './observer.ts';
+
+/** The result at one cabinet. `greenMs` is null if the lamps did not follow in time. */
+export interface LocalCall extends Stop {
+  readonly greenMs: number | null;
+}
+
+/** Sets or resets the preempt inputs of the cabinets on this host, and waits for their lamps. */
+export const preemptLocally = (
+  district: District,
+  route: readonly Stop[],
+  { active, forMs }: { active: boolean; forMs: number },
+): Promise<LocalCall[]> =>
+  Promise.all(
+    route.map(async (stop) => {
+      const input = { ...stop, input: 'preempt' as const, active, forMs };
+      const isDone = (lamps: Record<string, string>) => !active || lamps[stop.group] === 'green';
+      const greenMs = await setCabinetInput({ district, input, isDone, limitMs: GREEN_MS_MAX });
+      return { ...stop, greenMs };
+    }),
+  );
+
+export interface ClearedCall extends Stop {
+  readonly id: string;
+  readonly index: number;
+  readonly commitMs: number;
+}
+
+/** Commits the end of each call, in the order of the route. */
+export const clearCalls = async (
+  client: DistrictClient,
+  legs: readonly Leg[],
+): Promise<ClearedCall[]> => {
+  const cleared: ClearedCall[] = [];
+  for (const { intersection, group, id } of legs) {
+    const { index, ms } = await client.commit({ kind: 'preempt.clear', id });
+    cleared.push({ intersection, group, id, index, commitMs: ms });
+  }
+  return cleared;
+};
+
+/** Commits calls along a route, and does not wait for the lamps. */
+export const preemptRoute = (
+  district: District,
+  joining: Joining,
+  { route, forS }: { route: readonly Stop[]; forS: number },
+): Promise<void> =>
+  withObserver(district, joining, async (observer) => {
+    const legs = agreedLegs(observer.state(), route, forS);
+    await Promise.all(legs.map((leg) => observer.commit(callOf(leg))));
+  });

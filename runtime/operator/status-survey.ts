@@ -1,0 +1,72 @@
+/**
+ * Collects what the nodes on the local network report about themselves, without joining their
+ * cluster.
+ */
+
+import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
+import type { Message, Only } from '../../protocol/cluster/event.ts';
+import { contractDigest } from '../../protocol/district/timing.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
+import type { Address } from '../../transport/transport.ts';
+import { udpTcp } from '../../transport/udp-tcp.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { onStopSignal } from '../io/process-io.ts';
+import { INSECURE, isInsecure, type KeyOptions, keyringOf } from '../keys/keyring.ts';
+import type { HeardNodes } from './heard-nodes.ts';
+import { StatusListener } from './status-listener.ts';
+
+/** How long before the end nodes are asked when their signals change. In milliseconds. */
+const FORECAST_MS = 500;
+
+export interface Survey {
+  readonly known: HeardNodes;
+  readonly warnings: readonly string[];
+  /** What was not taken, and why. */
+  readonly rejections: readonly string[];
+}
+
+export interface SurveyOptions extends KeyOptions {
+  /** The address of the network interface to listen on. */
+  readonly interface: string;
+  readonly forMs: number;
+}
+
+/** Requests announcements and forecasts, and listens for `forMs` or until a stop signal. */
+export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
+  const { discovery } = district;
+  const keyring = keyringOf(district.name, options.interface, options);
+  const listener = new StatusListener(district.name, keyring);
+  const transport = udpTcp({ discovery, interface: options.interface, keys: keyring });
+  const port = await transport.open(listener).catch((error: Error) => {
+    throw new OperatorError(error.message);
+  });
+  const question = announcementRequest(district, port.address);
+  listener.ask(port, question);
+  await new Promise<void>((resolve) => {
+    const { forMs } = options;
+    const askAgain = () => listener.ask(port, { ...question, asks: false, forecast: true });
+    setTimeout(askAgain, Math.max(0, forMs - FORECAST_MS));
+    setTimeout(resolve, forMs);
+    onStopSignal(resolve);
+  });
+  await port.close();
+  const warnings = isInsecure(options.interface, options) ? [INSECURE] : [];
+  return { known: listener.known, warnings, rejections: listener.rejections() };
+};
+
+/** Asks all nodes to announce themselves now. An observer is in no node's view. */
+const announcementRequest = (
+  { name, timing, discovery }: District,
+  address: Address,
+): Only<Message, 'membership.announce'> => ({
+  type: 'membership.announce',
+  district: name,
+  ...address,
+  store: `status-${process.pid}`,
+  phase: 'observer',
+  asks: true,
+  versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+  contract: contractDigest({ timing, discovery }),
+  term: 0,
+  alarms: true,
+});

@@ -1,0 +1,40 @@
+/** Requests transit signal priority, and measures the time until the green. */
+
+import { onStopSignal } from '../io/process-io.ts';
+import { requireGroup } from './command-targets.ts';
+import type { DistrictClient } from './district-client.ts';
+
+interface PriorityCall {
+  readonly id: string;
+  readonly intersection: string;
+  readonly group: string;
+  readonly forS: number;
+}
+
+export interface PriorityResult {
+  readonly index: number;
+  readonly commitMs: number;
+  /** Null if the call expired before the green. */
+  readonly greenMs: number | null;
+}
+
+/** Commits the call, and waits for its green as long as the call is valid. */
+export const requestPriority = async (
+  observer: DistrictClient,
+  call: PriorityCall,
+): Promise<PriorityResult> => {
+  requireGroup(observer.state(), call.intersection, call.group);
+  let lit: (atMs: number | null) => void = () => {};
+  const green = new Promise<number | null>((resolve) => {
+    lit = resolve;
+  });
+  observer.onLampStatus((tell) => {
+    if (tell.moment === 'lit' && tell.call === call.id) lit(performance.now());
+  });
+  const sinceMs = performance.now();
+  const { index, ms: commitMs } = await observer.commit({ kind: 'priority.call', ...call });
+  setTimeout(() => lit(null), call.forS * 1000);
+  onStopSignal(() => lit(null));
+  const atMs = await green;
+  return { index, commitMs, greenMs: atMs === null ? null : atMs - sinceMs };
+};
