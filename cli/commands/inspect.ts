@@ -1,8 +1,8 @@
 /**
  * `greenwave inspect`: a local inspector server, to which nodes stream that run with `--inspect`.
  */
+
 import { Option } from 'commander';
-import pc from 'picocolors';
 import { InspectorServer, type News } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
@@ -10,7 +10,7 @@ import { livePrinter } from '../../runtime/io/live-output.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { webPage, wholeNumber } from '../options/options.ts';
-import { timeOfDay } from '../output/journal-text.ts';
+import { inspectorText, listeningText } from '../output/inspector-text.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 const MEGABYTE = 2 ** 20;
@@ -54,7 +54,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   .action(async ({ port: asked, keep, frame, json }: Options) => {
     const print = livePrinter();
     const tell = (news: News) =>
-      print(json ? JSON.stringify({ t: Date.now(), ...news }) : textOf(news));
+      print(json ? JSON.stringify({ t: Date.now(), ...news }) : inspectorText(news));
     const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, tell });
     const port = await server.listen(asked).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
@@ -64,32 +64,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const page = `http://127.0.0.1:${port}`;
     const stream = `ws://127.0.0.1:${port}`;
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', page, stream, frame }));
-    else print(greetingOf(page, stream, frame));
+    else print(listeningText(page, stream, frame));
     await stopped;
     server.close();
   });
-
-const greetingOf = (page: string, stream: string, frame: URL): string =>
-  [
-    `${pc.bold(page)}  frames ${frame.href}`,
-    `${pc.bold(stream)}    for createWebSocketReceiver of @statelyai/inspect, and for nodes:`,
-    pc.dim(`  greenwave up --inspect ${stream}`),
-  ].join('\n');
-
-const textOf = (news: News): string => {
-  const time = pc.dim(timeOfDay(Date.now()));
-  switch (news.kind) {
-    case 'nodeCame':
-      return `${time} ${pc.bold(news.node)} streams`;
-    case 'nodeWent':
-      return `${time} ${pc.bold(news.node)} is gone`;
-    case 'viewerCame':
-      return `${time} viewer ${news.viewer} looks on`;
-    case 'viewerWent':
-      return `${time} viewer ${news.viewer} is gone${news.reason ? `: ${news.reason}` : ''}`;
-    case 'dropped':
-      return `${time} viewer ${news.viewer} reads too slowly: ${news.count} messages dropped`;
-    case 'refused':
-      return `${time} refused: ${news.reason}`;
-  }
-};

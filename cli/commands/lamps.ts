@@ -9,17 +9,10 @@
 import { Option } from 'commander';
 import pc from 'picocolors';
 import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
-import type { Report } from '../../cabinet/server.ts';
 import {
   eventLogFolder,
   recordLamps,
 } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
-import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -31,22 +24,20 @@ import {
   livePrinter,
   openLog,
 } from '../../runtime/io/live-output.ts';
-import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { type RunningLamps, runLamps, type Shown } from '../../runtime/run-lamp-driver.ts';
+import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
+import { hardwareOf, type LampsKind } from '../../runtime/lamp-hardware.ts';
+import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
 import { chosenIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   crashesOption,
   eventLogOption,
   keyFileOption,
-  type LampsKind,
   lampsKind,
   seconds,
 } from '../options/options.ts';
-import { timeOfDay } from '../output/journal-text.ts';
+import { jsonJournal, plainJournal, writeToBoth } from '../output/lamp-lines.ts';
 
-/** How often a driver with `--linger` checks whether a node is connected. In milliseconds. */
-const LINGER_LOOK_MS = 250;
 /** How long the end of a driver waits for its output at most. In milliseconds. */
 const OUTPUT_MS_MAX = 200;
 const endOutput = () => endLog(OUTPUT_MS_MAX);
@@ -60,12 +51,6 @@ interface Options {
   readonly json?: true;
   readonly crashes?: string;
   readonly eventLog?: string;
-}
-
-/** Prints or records lines. */
-interface LineWriter {
-  lamps(shown: Shown, node: string): void;
-  report(report: Report, node: string): void;
 }
 
 /** Ends after SIGTERM or SIGINT, when all lamps are red. A second signal ends it at once. */
@@ -166,75 +151,3 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     await eventLog.end();
     await endOutput();
   });
-
-/** The hardware of an intersection. A terminal has none. */
-const hardwareOf = (driver: LampsKind, intersection: Intersection): Hardware | undefined => {
-  if (driver.kind === 'files') return fileHardware(driver.folder, intersection);
-  return driver.kind === 'memory' ? memoryHardware(intersection) : undefined;
-};
-
-/** Resolves at a stop signal, or when no node has been connected for `lingerS` seconds. */
-const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): Promise<void> =>
-  new Promise((resolve) => {
-    let neededMs = hostClock.now();
-    const end = () => {
-      clearInterval(lingering);
-      resolve();
-    };
-    const look = () => {
-      if (lamps.isNeeded()) neededMs = hostClock.now();
-      else if (hostClock.now() - neededMs >= (lingerS ?? Infinity) * 1000) end();
-    };
-    const lingering = lingerS === undefined ? undefined : setInterval(look, LINGER_LOOK_MS);
-    onStopSignal(end);
-  });
-
-const writeToBoth = (some: LineWriter, others: LineWriter): LineWriter => ({
-  lamps: (...what) => {
-    some.lamps(...what);
-    others.lamps(...what);
-  },
-  report: (...what) => {
-    some.report(...what);
-    others.report(...what);
-  },
-});
-
-const jsonJournal = (print: (line: JournalLine) => void): LineWriter => ({
-  lamps: ({ t, nowMs, intersection, lamps, byOrder }, node) =>
-    print({
-      t,
-      node,
-      kind: 'lamps',
-      intersection,
-      nowMs,
-      lamps,
-      ...(byOrder && { byOrder }),
-    }),
-  report: ({ kind, message }, node) => {
-    const common = { t: hostStamp(), node };
-    print(kind === 'error' ? { ...common, kind, message } : { ...common, kind, reason: message });
-  },
-});
-
-const PAINTS: Record<Lamp, (text: string) => string> = {
-  red: pc.red,
-  redAmber: pc.yellow,
-  green: pc.green,
-  greenPermissive: pc.green,
-  amber: pc.yellow,
-  flashingAmber: pc.yellow,
-  flashingRed: pc.red,
-  dark: pc.dim,
-};
-
-const plainJournal = (print: (line: string) => void, { kind }: LampsKind): LineWriter => ({
-  lamps: ({ t, intersection, lamps }) => {
-    if (kind !== 'terminal') return;
-    const heads = Object.entries(lamps).map(([group, lamp]) => PAINTS[lamp](`${group} ${lamp}`));
-    print(`${pc.dim(timeOfDay(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
-  },
-  report: ({ kind, intersection = '', message }) => {
-    complain(`${timeOfDay(hostStamp())} ${intersection}: ${kind}: ${message}`);
-  },
-});

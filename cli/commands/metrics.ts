@@ -3,20 +3,17 @@
  * It reads them at their local sockets when it is asked, so none of them opens a port or waits for a
  * reader.
  */
-import { createServer } from 'node:http';
-import { metricsEndpoints } from '../../integrations/prometheus/endpoints.ts';
+
+import { serveMetrics } from '../../integrations/prometheus/metrics-server.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { listenFrom, refuse, rejectionOf, requestTimeouts } from '../../runtime/http/local-http.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { absence } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument, interfaceOption, wholeNumber } from '../options/options.ts';
 
 const METRICS_PORT = 9748;
-/** Enough for a few Prometheus servers and probes, each with a connection that it keeps. */
-const CONNECTIONS_MAX = 32;
 
 interface Options {
   readonly interface: string;
@@ -57,20 +54,8 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
     const absent = absence(host);
     if (absent !== undefined) throw new OperatorError(absent);
     const stopped = stopSignal();
-    const answer = metricsEndpoints(district, nodes);
-    const server = createServer(requestTimeouts);
-    server.maxConnections = CONNECTIONS_MAX;
-    const at = await listenFrom(server, host, { first: port, tries: 1 });
-    if (at === undefined) throw new OperatorError(`port ${port} is taken; name another by --port`);
-    const names = [`${host}:${at}`, ...(host === '127.0.0.1' ? [`localhost:${at}`] : [])];
-    server.on('request', (request, response) => {
-      const rejection = rejectionOf(request, names);
-      const path = (request.url ?? '/').split('?', 1)[0] ?? '/';
-      if (rejection) refuse(response, ...rejection);
-      else if (!answer(path, response)) refuse(response, 404, 'not found: see /metrics');
-    });
-    process.stdout.write(`http://${names[0]}/metrics\n`);
+    const server = await serveMetrics(district, { nodes, host, port });
+    process.stdout.write(`${server.url}\n`);
     await stopped;
     server.close();
-    server.closeAllConnections();
   });

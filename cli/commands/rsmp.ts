@@ -2,37 +2,23 @@
  * `greenwave rsmp`: connects a running district to a control room that speaks RSMP. It observes the
  * district as `greenwave watch` does, and orders as an operator does, so that no node knows of it.
  */
-import type { ConnectionOptions } from 'node:tls';
+
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { realClock } from '../../actors/bus/clock.ts';
 import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
+import { runRsmpGateway } from '../../integrations/rsmp/gateway/run-gateway.ts';
+import { SITE_PATTERN } from '../../integrations/rsmp/gateway/site-names.ts';
+import type { SiteEvent } from '../../integrations/rsmp/gateway/site-runner.ts';
 import {
-  CORE_VERSIONS,
-  LIST_VERSIONS,
-  listVersionOf,
-} from '../../integrations/rsmp/exchange-list/versions.ts';
-import { SecurityCodes } from '../../integrations/rsmp/gateway/security-codes.ts';
-import { assertDistinct, SITE_PATTERN } from '../../integrations/rsmp/gateway/site-names.ts';
-import {
-  type SiteEvent,
-  SiteRunner,
-  type SiteSettings,
-} from '../../integrations/rsmp/gateway/site-runner.ts';
-import { alarmsAfter, type DistrictAlarm } from '../../protocol/alarms.ts';
-import type { Heard } from '../../protocol/cluster/event.ts';
-import { numbersOf } from '../../protocol/district/numbers.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+  ONLY_READS,
+  resolveSiteSettings,
+  type SiteOptions,
+} from '../../integrations/rsmp/gateway/site-settings.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { contentOf } from '../../runtime/files/file-content.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { folderTrouble } from '../../runtime/files/system-errors.ts';
 import { complain, livePrinter } from '../../runtime/io/live-output.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { ObservedJournal } from '../../runtime/operator/observed-journal.ts';
-import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
 import { chosenIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
 import {
@@ -44,29 +30,8 @@ import {
 import { supervisorAddress } from '../options/rsmp-options.ts';
 import { listOf } from '../options/word-list.ts';
 
-/** How often sites look for changes. In milliseconds. */
-const LOOK_MS = 100;
-/** How long nodes report what their lamps follow, and how often they are asked. In milliseconds. */
-const FOLLOW_MS = 60_000;
-const ASK_MS = 10_000;
-
-interface Options extends KeyOptions {
-  readonly supervisor: { readonly host: string; readonly port: number };
+interface Options extends KeyOptions, SiteOptions {
   readonly intersection: readonly string[];
-  readonly siteId: string;
-  readonly sxl: string;
-  readonly core?: string;
-  readonly allow: readonly string[];
-  readonly codes?: string;
-  readonly forcedFor: number;
-  readonly keep: readonly string[];
-  readonly state?: string;
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly certKey?: string;
-  readonly watchdog: number;
-  readonly acknowledge: number;
-  readonly reconnect: number;
   readonly interface: string;
   readonly json?: true;
 }
@@ -150,116 +115,31 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
     const chosen = chosenIntersections(file, district, options.intersection);
-    const settings = settingsOf(district, options);
+    const { keyFile, insecure, interface: address, json } = options;
+    const settings = resolveSiteSettings(district, options, () =>
+      complain(
+        insecure ? pc.yellow(OPEN) : `greenwave: ${ONLY_READS}: use --ca, or say --insecure`,
+      ),
+    );
+    const print = livePrinter();
+    const tell = (intersection: string, event: SiteEvent) =>
+      print(json ? jsonOf(intersection, event) : `${intersection} ${event.event}: ${event.text}`);
     const stopped = stopSignal();
-    let alarms: readonly DistrictAlarm[] = [];
-    let runners: readonly SiteRunner[] = [];
-    const journal = new ObservedJournal({
-      by: 'rsmp',
-      beatMs: district.timing.beatMs,
-      now: realClock.now,
-      wall: Date.now,
-      write: (line) => {
-        if (line.kind === 'alarm') alarms = alarmsAfter(alarms, line, line.t);
-      },
-    });
-    const follow: typeof journal.record = (event) => {
-      journal.record(event);
-      const told = event as Heard;
-      if (told.type !== 'phases.tell' && told.type !== 'node.forecast') return;
-      const at = runners.find(({ view }) => view.intersection.id === told.intersection);
-      if (told.type === 'phases.tell') at?.view.follow(told);
-      else at?.view.foresee(told.groups);
-    };
-    const { keyFile, insecure, interface: address } = options;
+    // With a key file, --insecure applies only to the RSMP connection.
     const keys = keyFile === undefined ? insecure && { insecure } : { keyFile };
-    const joining = {
+    await runRsmpGateway(district, {
       interface: address,
-      onEvent: follow,
       ...keys,
       keyring: followedKeyring(district.name, address, { ...keys }, complain),
-      onlyWatches: settings.onlyReads !== undefined || settings.allowed.size === 0,
-    };
-    const connected = withObserver(district, joining, async (observer: Observer) => {
-      runners = chosen.map((one) => new SiteRunner(one, observer, settings, () => alarms));
-      const ask = () => observer.node.survey(FOLLOW_MS, true, true);
-      ask();
-      const asking = setInterval(ask, ASK_MS);
-      const looking = setInterval(() => {
-        for (const runner of runners) runner.look();
-      }, LOOK_MS);
-      for (const runner of runners) runner.open();
-      await stopped;
-      clearInterval(asking);
-      clearInterval(looking);
-      for (const runner of runners) runner.close();
+      intersections: chosen,
+      settings: { ...settings, tell },
+      stopped,
     });
-    // A district that is not found yet must not delay the end.
-    await Promise.race([
-      stopped.then(() => (runners.length > 0 ? connected : undefined)),
-      connected,
-    ]);
     process.exit();
   });
 
-const settingsOf = (district: District, options: Options): SiteSettings => {
-  const { sxl, core, siteId, supervisor, allow, codes, insecure, keep, json, state } = options;
-  const list = listVersionOf(sxl);
-  if (!list)
-    throw new OperatorError(`--sxl ${sxl} is unknown; there are ${LIST_VERSIONS.join(', ')}`);
-  const newest = CORE_VERSIONS.findIndex((known) => known === (core ?? CORE_VERSIONS.at(-1)));
-  if (newest < 0) {
-    throw new OperatorError(`--core ${core} is unknown; there are ${CORE_VERSIONS.join(', ')}`);
-  }
-  assertDistinct(siteId, district.name, numbersOf(district));
-  const tls = tlsOf(options);
-  const allowed = new Set(allow.includes('all') ? Object.keys(commands) : allow);
-  const isOpen = allowed.size > 0 && !tls;
-  if (isOpen && insecure) complain(pc.yellow(OPEN));
-  if (isOpen && !insecure) complain(`greenwave: ${ONLY_READS}: use --ca, or say --insecure`);
-  const trouble = state === undefined ? undefined : folderTrouble(state, 0o700);
-  if (trouble !== undefined) throw new OperatorError(trouble);
-  const print = livePrinter();
-  return {
-    district,
-    siteId,
-    list,
-    ...supervisor,
-    allowed,
-    cores: CORE_VERSIONS.slice(0, newest + 1),
-    ...(tls && { tls }),
-    ...(isOpen && !insecure && { onlyReads: ONLY_READS }),
-    timing: { acknowledgeMs: options.acknowledge * 1000, watchdogMs: options.watchdog * 1000 },
-    againMsMax: options.reconnect * 1000,
-    codes: codes === undefined ? undefined : new SecurityCodes(codes),
-    forcedMs: options.forcedFor * 60_000,
-    kept: new Set(keep),
-    ...(state !== undefined && { state }),
-    tell: (intersection, event) =>
-      print(json ? jsonOf(intersection, event) : `${intersection} ${event.event}: ${event.text}`),
-  };
-};
-
 const OPEN =
   'WARNING: commands are accepted without TLS (--insecure): anybody on the way can give them';
-const ONLY_READS = 'without TLS the control room may only read';
 
 const jsonOf = (intersection: string, event: SiteEvent): string =>
   JSON.stringify({ t: Date.now(), intersection, ...event });
-
-const tlsOf = ({ ca, cert, certKey, supervisor }: Options): ConnectionOptions | undefined => {
-  if (ca === undefined) {
-    if (cert === undefined && certKey === undefined) return undefined;
-    throw new OperatorError('--cert and --cert-key are for TLS: name --ca, too');
-  }
-  return {
-    ca: contentOf(ca),
-    minVersion: 'TLSv1.2',
-    servername: serverName(supervisor.host),
-    ...(cert !== undefined && { cert: contentOf(cert) }),
-    ...(certKey !== undefined && { key: contentOf(certKey) }),
-  };
-};
-
-/** TLS names hosts, and no addresses. */
-const serverName = (host: string): string => (/^[\d.]+$|:/.test(host) ? '' : host);

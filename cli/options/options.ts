@@ -9,6 +9,7 @@ import { Argument, InvalidArgumentError, Option } from 'commander';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { INSPECTOR_URL } from '../../runtime/inspector-client.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
+import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import { type Sharers, sharerCounts } from '../../simulation/district/shared-town.ts';
 import { addressFault } from '../../transport/host-addresses.ts';
 import { natsOptions } from './nats-options.ts';
@@ -43,11 +44,6 @@ export const redClearance = (text: string): RedClearance =>
 
 /** Vehicles per hour. */
 export const perHour = wholeNumber(0, 100_000);
-
-/** Where a lamp driver shows its lamps. */
-export type LampsKind =
-  | { readonly kind: 'terminal' | 'memory' }
-  | { readonly kind: 'files'; readonly folder: string };
 
 /** `terminal`, `memory` or `files:DIR`. */
 export const lampsKind = (text: string): LampsKind => {

@@ -3,9 +3,6 @@
  * each other. The last part in the stream says where to go on, after a restart, too.
  */
 
-import { cabinetRecords, keptSince } from '../../event-log/files/cabinet-files.ts';
-import type { CabinetEvent } from '../../event-log/recording/cabinet-event.ts';
-import { LATE_MS_MAX, mergeRecords } from '../../event-log/recording/merge-records.ts';
 import type { Teller } from '../district-report.ts';
 import { checks, type LogPart, PART_ROWS_MAX, read } from '../messages.ts';
 import type { StreamEngine } from './stream-engine.ts';
@@ -14,30 +11,48 @@ import type { StreamEngine } from './stream-engine.ts';
 const BACK_MS_MAX = 24 * 3_600_000;
 /** After a longer silence it is looked whether the cabinet has deleted events. In milliseconds. */
 const QUIET_MS_MAX = 3_600_000;
+/** The interval between two rounds of forwarding. */
+const FORWARD_MS = 60_000;
+
+interface LoggedEvent {
+  /** In milliseconds since the Unix epoch. */
+  readonly at: number;
+  readonly code: number;
+  readonly parameter: number;
+}
+
+/** Read access to the high-resolution event logs of this host. */
+export interface LogSource {
+  /** The longest delay between an event and its appearance in the log. */
+  readonly lateMsMax: number;
+  /** Batches of events in time order. The first events may be older than `sinceMs`. */
+  events(intersection: string, sinceMs: number): AsyncIterable<readonly LoggedEvent[]>;
+  /** The time from which the log of an intersection is retained. */
+  retainedSince(intersection: string): Promise<number>;
+}
 
 interface ForwarderOptions {
   readonly engine: StreamEngine;
-  /** Where the event logs of this host are. */
-  readonly folder: string;
+  readonly logs: LogSource;
   readonly tell: () => Teller;
 }
 
 /** Sends what is new of an intersection. Resolves when the centre can have all of it. */
-export const forwardLog = async (
+const forwardLog = async (
   intersection: string,
-  { engine, folder, tell }: ForwarderOptions,
+  { engine, logs, tell }: ForwarderOptions,
 ): Promise<void> => {
   const nextPart = async (bytes: Uint8Array | undefined): Promise<LogPart | undefined> => {
     const before = bytes && read(bytes, checks.log);
     const teller = tell();
     const sinceMs = before?.untilMs ?? teller.atMs - BACK_MS_MAX;
     // What was before may still be written.
-    const wanted = { fromMs: sinceMs, untilMs: teller.atMs - LATE_MS_MAX };
-    const { events, untilMs } = await eventsBetween(folder, intersection, wanted);
+    const wanted = { fromMs: sinceMs, untilMs: teller.atMs - logs.lateMsMax };
+    const { events, untilMs } = await eventsBetween(logs, intersection, wanted);
     const [first] = events;
     if (!first) return undefined;
     const isLate = before !== undefined && first.at > sinceMs + QUIET_MS_MAX;
-    const keptMs = isLate ? await keptSince(folder, intersection) : 0;
+    const keptMs = isLate ? await logs.retainedSince(intersection) : 0;
     const lostMs = Math.max(0, keptMs - sinceMs);
     // Nothing is known from before the first part, and of what the cabinet has deleted.
     const fromMs = before ? sinceMs + lostMs : first.at;
@@ -54,26 +69,18 @@ export const forwardLog = async (
 };
 
 interface Part {
-  readonly events: readonly CabinetEvent[];
+  readonly events: readonly LoggedEvent[];
   /** All events before this instant are in this part or an earlier one. */
   readonly untilMs: number;
 }
 
 const eventsBetween = async (
-  folder: string,
+  logs: LogSource,
   intersection: string,
   { fromMs, untilMs }: { fromMs: number; untilMs: number },
 ): Promise<Part> => {
-  const records = await cabinetRecords(folder, intersection, {
-    sinceMs: fromMs,
-    note: () => {},
-  }).catch((error) => {
-    // No lamp driver of this host has written one.
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  });
-  const events: CabinetEvent[] = [];
-  for await (const some of mergeRecords(records)) {
+  const events: LoggedEvent[] = [];
+  for await (const some of logs.events(intersection, fromMs)) {
     for (const event of some) if (event.at >= fromMs && event.at < untilMs) events.push(event);
     if (events.length > PART_ROWS_MAX) break;
   }
@@ -81,4 +88,13 @@ const eventsBetween = async (
   // Events of one instant stay together.
   const end = events[PART_ROWS_MAX]?.at ?? untilMs;
   return { events: events.filter(({ at }) => at < end), untilMs: end };
+};
+
+/** Forwards the logs of these intersections once a minute, in sequence, until the process exits. */
+export const forwardLogs = (intersections: readonly string[], options: ForwarderOptions): void => {
+  const forward = async () => {
+    for (const intersection of intersections) await forwardLog(intersection, options);
+    setTimeout(forward, FORWARD_MS);
+  };
+  void forward();
 };

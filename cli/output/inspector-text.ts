@@ -1,0 +1,29 @@
+/** Formats the log lines of `greenwave inspect`. */
+import pc from 'picocolors';
+import type { News } from '../../integrations/inspector/server.ts';
+import { timeOfDay } from './journal-text.ts';
+
+export const listeningText = (page: string, stream: string, frame: URL): string =>
+  [
+    `${pc.bold(page)}  frames ${frame.href}`,
+    `${pc.bold(stream)}    for createWebSocketReceiver of @statelyai/inspect, and for nodes:`,
+    pc.dim(`  greenwave up --inspect ${stream}`),
+  ].join('\n');
+
+export const inspectorText = (news: News): string => {
+  const time = pc.dim(timeOfDay(Date.now()));
+  switch (news.kind) {
+    case 'nodeCame':
+      return `${time} ${pc.bold(news.node)} streams`;
+    case 'nodeWent':
+      return `${time} ${pc.bold(news.node)} is gone`;
+    case 'viewerCame':
+      return `${time} viewer ${news.viewer} looks on`;
+    case 'viewerWent':
+      return `${time} viewer ${news.viewer} is gone${news.reason ? `: ${news.reason}` : ''}`;
+    case 'dropped':
+      return `${time} viewer ${news.viewer} reads too slowly: ${news.count} messages dropped`;
+    case 'refused':
+      return `${time} refused: ${news.reason}`;
+  }
+};

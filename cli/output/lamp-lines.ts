@@ -1,0 +1,67 @@
+/** Writes the lamp changes and reports of `greenwave lamps` as journal lines or as text. */
+
+import pc from 'picocolors';
+import { hostStamp } from '../../cabinet/host-clock.ts';
+import type { Report } from '../../cabinet/server.ts';
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { complain } from '../../runtime/io/live-output.ts';
+import type { LampsKind } from '../../runtime/lamp-hardware.ts';
+import type { Shown } from '../../runtime/run-lamp-driver.ts';
+import { timeOfDay } from './journal-text.ts';
+
+/** Prints or records lines. */
+interface LineWriter {
+  lamps(shown: Shown, node: string): void;
+  report(report: Report, node: string): void;
+}
+
+export const writeToBoth = (some: LineWriter, others: LineWriter): LineWriter => ({
+  lamps: (...what) => {
+    some.lamps(...what);
+    others.lamps(...what);
+  },
+  report: (...what) => {
+    some.report(...what);
+    others.report(...what);
+  },
+});
+
+export const jsonJournal = (print: (line: JournalLine) => void): LineWriter => ({
+  lamps: ({ t, nowMs, intersection, lamps, byOrder }, node) =>
+    print({
+      t,
+      node,
+      kind: 'lamps',
+      intersection,
+      nowMs,
+      lamps,
+      ...(byOrder && { byOrder }),
+    }),
+  report: ({ kind, message }, node) => {
+    const common = { t: hostStamp(), node };
+    print(kind === 'error' ? { ...common, kind, message } : { ...common, kind, reason: message });
+  },
+});
+
+const PAINTS: Record<Lamp, (text: string) => string> = {
+  red: pc.red,
+  redAmber: pc.yellow,
+  green: pc.green,
+  greenPermissive: pc.green,
+  amber: pc.yellow,
+  flashingAmber: pc.yellow,
+  flashingRed: pc.red,
+  dark: pc.dim,
+};
+
+export const plainJournal = (print: (line: string) => void, { kind }: LampsKind): LineWriter => ({
+  lamps: ({ t, intersection, lamps }) => {
+    if (kind !== 'terminal') return;
+    const heads = Object.entries(lamps).map(([group, lamp]) => PAINTS[lamp](`${group} ${lamp}`));
+    print(`${pc.dim(timeOfDay(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
+  },
+  report: ({ kind, intersection = '', message }) => {
+    complain(`${timeOfDay(hostStamp())} ${intersection}: ${kind}: ${message}`);
+  },
+});

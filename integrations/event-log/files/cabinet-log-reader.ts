@@ -1,0 +1,35 @@
+/**
+ * Reads the event logs that the lamp drivers and nodes of this host write, merged in time order.
+ */
+
+import type { CabinetEvent } from '../recording/cabinet-event.ts';
+import { LATE_MS_MAX, mergeRecords } from '../recording/merge-records.ts';
+import { cabinetRecords, keptSince } from './cabinet-files.ts';
+
+export class CabinetLogReader {
+  /** The longest delay between an event and its appearance in the log. */
+  readonly lateMsMax: number = LATE_MS_MAX;
+  readonly #folder: string;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Batches of events in time order. The first events may be older than `sinceMs`. */
+  async *events(intersection: string, sinceMs: number): AsyncIterable<readonly CabinetEvent[]> {
+    const records = await cabinetRecords(this.#folder, intersection, {
+      sinceMs,
+      note: () => {},
+    }).catch((error: NodeJS.ErrnoException) => {
+      // No lamp driver on this host has written a log for the intersection.
+      if (error.code === 'ENOENT') return [];
+      throw error;
+    });
+    yield* mergeRecords(records);
+  }
+
+  /** The time from which the log of an intersection is retained. */
+  retainedSince(intersection: string): Promise<number> {
+    return keptSince(this.#folder, intersection);
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Runs a district's NATS gateway. The gateway observes the district, publishes its status and
+ * logs, relays operator commands, and exchanges arrivals and corridor plans with neighbouring
+ * districts.
+ */
+
+import { randomUUID } from 'node:crypto';
+import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { type Joining, withObserver } from '../../../runtime/operator/observer.ts';
+import { connectToNats, type NatsOptions } from '../client/connection.ts';
+import { Gateway } from '../gateway.ts';
+import { CorridorMember } from './corridor-member.ts';
+import { forwardLogs, type LogSource } from './log-forwarder.ts';
+import { OperatorsDesk } from './operators-desk.ts';
+import { exchangePlatoons } from './platoon-exchange.ts';
+import { StreamEngine } from './stream-engine.ts';
+
+/** How often nodes are asked for their alarms, and how long they answer. In milliseconds. */
+const ASK_MS = 10_000;
+const FOLLOW_MS = 30_000;
+/** The pause before the district is looked for again. In milliseconds. */
+const FIND_AGAIN_MS = 2_000;
+
+export interface GatewayRunOptions extends NatsOptions, Omit<Joining, 'onEvent' | 'onlyWatches'> {
+  /** How much the local server buffers until the control centre has fetched it. */
+  readonly keptBytesMax: number;
+  readonly acceptsUnsignedOrders: boolean;
+  /** The event logs to forward, if any. */
+  readonly logs: LogSource | undefined;
+  /** The corridor whose green waves the district shares. */
+  readonly corridor?: string;
+  /** The largest error of this host's clock, in milliseconds. */
+  readonly clockBound?: number;
+  /** Receives log messages for operators. */
+  readonly report: (text: string) => void;
+  /** The gateway leaves the district when this promise resolves. */
+  readonly stopped: Promise<void>;
+}
+
+/** Waits for the server and the district without a timeout, then runs until `stopped` resolves. */
+export const runGateway = async (
+  district: District,
+  { keptBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,
+): Promise<void> => {
+  report(`looks for ${options.nats}`);
+  const connection = await connectToNats(options, {
+    name: `greenwave city ${district.name}`,
+    isPatient: true,
+  });
+  report(`connected to ${options.nats}`);
+  const engine = new StreamEngine({
+    connection,
+    district: district.name,
+    keptBytesMax,
+    tell: (trouble) => report(trouble === undefined ? 'the server keeps events' : trouble),
+  });
+  const name = randomUUID();
+  const gateway = new Gateway({
+    district,
+    engine,
+    gateway: name,
+    clock: { setTimeout, clearTimeout, wall: Date.now },
+    tell: ({ text }) => report(text),
+  });
+  const desk = new OperatorsDesk({
+    connection,
+    tell: report,
+    gateway: name,
+    district: district.name,
+    keys: options.keyring,
+    isOpen: acceptsUnsignedOrders,
+  });
+  const onEvent: typeof gateway.record = (event) => {
+    gateway.record(event);
+    desk.record(event);
+  };
+  const { corridor, clockBound } = options;
+  const onlyWatches = corridor === undefined;
+  const joining = { ...options, onlyWatches, onEvent };
+  await untilFound(report, () =>
+    withObserver(district, joining, async (observer) => {
+      const { node } = observer;
+      report(`${district.name} is found`);
+      gateway.open(() => node.stateOf('replica')?.context as Replica | undefined);
+      desk.open(observer);
+      const ask = () => node.survey(FOLLOW_MS, true);
+      ask();
+      setInterval(ask, ASK_MS);
+      if (logs) {
+        const ids = district.intersections.map(({ id }) => id);
+        const tell = () => ({ district: district.name, gateway: name, atMs: Date.now() });
+        forwardLogs(ids, { engine, logs, tell });
+      }
+      const endExchange = exchangePlatoons({ district, node, connection });
+      const member =
+        corridor !== undefined &&
+        new CorridorMember({
+          corridor,
+          district,
+          observer,
+          connection,
+          tell: report,
+          ...(clockBound !== undefined && { clockBound }),
+        });
+      await stopped;
+      if (member) member.close();
+      endExchange();
+      desk.close();
+      gateway.close();
+    }),
+  );
+};
+
+/** The district may start after its gateway, or have no leader for a while. */
+const untilFound = async (
+  report: (text: string) => void,
+  join: () => Promise<void>,
+): Promise<void> => {
+  for (;;) {
+    try {
+      return await join();
+    } catch (error) {
+      if (!(error instanceof OperatorError)) throw error;
+      report(error.message);
+      await new Promise((resolve) => setTimeout(resolve, FIND_AGAIN_MS));
+    }
+  }
+};

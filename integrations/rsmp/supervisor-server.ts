@@ -1,0 +1,98 @@
+/** A minimal RSMP supervisor for tests and diagnostics. It accepts every site that connects. */
+
+import { randomUUID } from 'node:crypto';
+import { createServer, type Socket } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
+import { contentOf } from '../../runtime/files/file-content.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { readFrames } from './gateway/frames.ts';
+import { SupervisorSession, type Told } from './session/supervisor.ts';
+import { executeLine } from './supervisor-console.ts';
+
+const WATCHDOG_MS = 30_000;
+const SITES_MAX = 1_000;
+/** How fast sites are heard. */
+const PACE = { most: 1_000, everyMs: 100 };
+const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface SupervisorOptions {
+  readonly host: string;
+  readonly port: number;
+  /** The paths of the TLS certificate and its private key. Without `cert` the server uses plain TCP. */
+  readonly cert?: string;
+  readonly certKey?: string;
+  /** Text commands to send to each site when it connects. */
+  readonly initialLines: readonly string[];
+  readonly onMessage: (site: string, message: Told) => void;
+  /** Receives connection changes and rejected requests. */
+  readonly onNotice: (site: string, text: string) => void;
+}
+
+export interface SupervisorServer {
+  /** Sends a text command to every connected site. */
+  execute(line: string, onProblem: (text: string) => void): void;
+  close(): void;
+}
+
+/** Resolves when the server is listening. Throws an `OperatorError` if the port is unavailable. */
+export const serveSupervisor = async ({
+  host,
+  port,
+  cert,
+  certKey,
+  initialLines,
+  onMessage,
+  onNotice,
+}: SupervisorOptions): Promise<SupervisorServer> => {
+  const sites = new Map<Socket, SupervisorSession>();
+  const serve = (socket: Socket) => {
+    const notify = (text: string) => onNotice(site.site, text);
+    const site: SupervisorSession = new SupervisorSession({
+      newId: randomUUID,
+      timestamp: () => new Date().toISOString(),
+      write: (text) => {
+        socket.write(`${text}\f`);
+        if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
+      },
+      close: () => socket.end(),
+      ready: (id) => {
+        notify(`${id} is connected`);
+        for (const line of initialLines) executeLine(site, line, notify);
+      },
+      told: (message) => onMessage(site.site, message),
+      refused: (reason) => notify(`${site.site} refuses: ${reason}`),
+    });
+    sites.set(socket, site);
+    readFrames(socket, (text) => site.receive(text), PACE);
+    socket.on('error', () => {});
+    socket.on('close', () => {
+      sites.delete(socket);
+      if (site.site !== '') notify(`${site.site} is gone`);
+    });
+  };
+  const server =
+    cert === undefined
+      ? createServer(serve)
+      : createTlsServer({ cert: contentOf(cert), key: contentOf(certKey ?? cert) }, serve);
+  server.maxConnections = SITES_MAX;
+
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', ({ message }) =>
+      reject(new OperatorError(`${message}; name another port by --port`)),
+    );
+    server.listen(port, host, resolve);
+  });
+
+  const watchdog = setInterval(() => {
+    for (const site of sites.values()) site.watch();
+  }, WATCHDOG_MS);
+  return {
+    execute: (line, onProblem) => {
+      for (const site of sites.values()) executeLine(site, line, onProblem);
+    },
+    close: () => {
+      clearInterval(watchdog);
+      server.close();
+    },
+  };
+};
