@@ -143,16 +143,16 @@ test('readers that are slow, stopped or killed change no lamp', async () => {
 }, 120_000);
 
 test('the library of metrics is loaded for a question alone, so that no node has it', () => {
-  const built = fileURLToPath(new URL('../../../dist/bin/shared', import.meta.url));
+  const built = fileURLToPath(new URL('../../../dist/bin', import.meta.url));
   const files = readdirSync(built)
-    .filter((name) => name.endsWith('.cjs'))
+    .filter((name) => name.endsWith('.js'))
     .map((name) => ({ name, text: readFileSync(join(built, name), 'utf8') }));
   const users = files.filter(({ text }) => text.includes('"prom-client"'));
   expect(users).toHaveLength(1);
   const loaders = files.filter(({ text }) => text.includes(`/${users[0]?.name}"`));
   expect(loaders.length).toBeGreaterThan(0);
   const atOnce = loaders.filter(({ text }) =>
-    new RegExp(`^(const \\S+ = )?require\\("./${users[0]?.name}"`, 'm').test(text),
+    new RegExp(`^(import|export)\\b[^(]*"./${users[0]?.name}"`, 'm').test(text),
   );
   expect(atOnce.map(({ name }) => name)).toEqual([]);
 });
