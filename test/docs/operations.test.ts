@@ -25,8 +25,12 @@ const said = alarms.replace(/\s+/g, ' ');
 
 /** Files of commands whose messages also reach those who run nodes and lamp drivers. */
 const OF_COMMANDS = ['cli/output/journal-text.ts', 'cli/commands/status.ts'];
+/** Folders whose messages come from commands, not from nodes or lamp drivers. */
+const COMMAND_FOLDERS = ['runtime/operator/', 'runtime/http/'];
 const sources = [
-  ...['actors', 'machines', 'transport', 'cabinet', 'runtime'].flatMap(readFolder),
+  ...['actors', 'machines', 'transport', 'cabinet', 'runtime']
+    .flatMap(readFolder)
+    .filter(({ path }) => !COMMAND_FOLDERS.some((folder) => path.startsWith(folder))),
   ...readFolder('cli').filter(({ path }) => OF_COMMANDS.includes(path)),
 ];
 
