@@ -7,7 +7,7 @@
  * people, 651 vehicles) people then lost 43 s instead of 48 s, and vehicles 195 s instead of 147 s,
  * since those who turn wait for those who walk.
  */
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
+import { CROSSING_SENSOR_PREFIX, type Read } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
@@ -23,7 +23,7 @@ export const waitingPeople = (
   return known
     .filter(({ group, heldS }) => heldS > 0 && called.has(group))
     .map(({ group, heldS }) => ({
-      lane: `people ${group}`,
+      lane: `${CROSSING_SENSOR_PREFIX}${group}`,
       vehicles: [{ groups: [group], etaS: 0, waitedS: heldS }],
     }));
 };

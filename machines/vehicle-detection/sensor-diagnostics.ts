@@ -17,13 +17,14 @@
  * guess.
  */
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type {
-  LaneReading,
-  LoopReading,
-  PeopleReading,
-  Read,
-  Reading,
-  SensorFault,
+import {
+  CROSSING_SENSOR_PREFIX,
+  type LaneReading,
+  type LoopReading,
+  type PeopleReading,
+  type Read,
+  type Reading,
+  type SensorFault,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { COVERED_OCCUPANCY } from './loop-counts.ts';
 
@@ -168,7 +169,7 @@ const peopleReport = ({ group, waiting }: PeopleReading): SensorReport => {
 };
 
 /** The name of the push button or detector at a crossing. */
-export const crossingSensor = (group: string): string => `people ${group}`;
+export const crossingSensor = (group: string): string => `${CROSSING_SENSOR_PREFIX}${group}`;
 
 /** When an advance loop fails, the lane is still run by its stop-line loop. */
 const loopReport = (reading: LoopReading, stepS: number): SensorReport => {

@@ -172,3 +172,9 @@ export type SensorFault = (typeof SENSOR_FAULTS)[number];
 
 /** The readings of all sensors, by intersection. */
 export type Readings = ReadonlyMap<string, readonly Reading[]>;
+
+/**
+ * Protocol constant: do not reword. The name of a pedestrian detector is this prefix followed by its
+ * signal group. Nodes send the name in alarms, and RSMP gateways parse it.
+ */
+export const CROSSING_SENSOR_PREFIX = 'people ';

@@ -204,7 +204,7 @@ export class City {
     const place = this.place(id);
     if (place.standing === 'down') return;
     this.counts.crashes += 1;
-    this.#noteFault(`kill ${id}${silent ? ', host and all' : ''}`);
+    this.#noteFault(silent ? faultNotes.killHost(id) : faultNotes.kill(id));
     if (silent) {
       this.#isolated.add(id);
       this.#applyPartition();
@@ -230,7 +230,7 @@ export class City {
     }
     this.counts.starts += 1;
     if (loss.wipe) this.counts.wipes += 1;
-    this.#noteFault(`start ${id}${loss.wipe ? ' with an empty disk' : ''}`);
+    this.#noteFault(loss.wipe ? faultNotes.startWiped(id) : faultNotes.start(id));
     if (this.#isolated.delete(id)) this.#applyPartition();
     this.invariants.started({ id });
     this.#isOpening = true;
@@ -240,7 +240,7 @@ export class City {
   /** Asks a node to stop cleanly. */
   stop(id: string): void {
     this.counts.stops += 1;
-    this.#noteFault(`stop ${id}`);
+    this.#noteFault(faultNotes.stop(id));
     this.place(id).stop();
   }
 
@@ -274,7 +274,7 @@ export class City {
   /** Ends this partition, unless another one has replaced it. */
   reunite(sides: readonly (readonly string[])[]): void {
     if (this.#sides !== sides) return;
-    this.#noteFault('reunite');
+    this.#noteFault(faultNotes.reunite());
     this.#sides = [];
     this.#applyPartition();
   }
@@ -291,7 +291,7 @@ export class City {
     const place = this.place(id);
     if (place.standing === 'down') return;
     this.counts.stalls += 1;
-    this.#noteFault(`stall ${id} for ${ms} ms`);
+    this.#noteFault(faultNotes.stall(id, ms));
     this.at(this.now() + ms, place.stall());
   }
 
@@ -300,7 +300,7 @@ export class City {
     const place = this.place(id);
     if (place.clock.isSuspended) return;
     this.counts.suspensions += 1;
-    this.#noteFault(`suspend the host of ${id} for ${ms} ms`);
+    this.#noteFault(faultNotes.suspend(id, ms));
     place.suspend(this.now() + ms);
     this.at(this.now() + WATCHDOG_MS, () => place.flash());
     this.at(place.wakesMs, () => place.wake());

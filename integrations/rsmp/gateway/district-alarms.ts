@@ -1,6 +1,9 @@
 /** Which alarms of the exchange list the standing alarms of a district are, at one intersection. */
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { SensorFault } from '../../../protocol/cabinet/sensor-readings.ts';
+import {
+  CROSSING_SENSOR_PREFIX,
+  type SensorFault,
+} from '../../../protocol/cabinet/sensor-readings.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Component, RaisedAlarm } from '../session/equipment.ts';
 import type { IntersectionView } from './intersection-view.ts';
@@ -46,8 +49,9 @@ const sensorAlarm = (
   { about = '', reason }: DistrictAlarm,
   { own, detectors }: IntersectionView,
 ): Omit<RaisedAlarm, 'isAcknowledged'> => {
-  const [, crossing = ''] = /^people (.*)$/s.exec(about) ?? [];
-  const group = own.groups.get(crossing);
+  const group = about.startsWith(CROSSING_SENSOR_PREFIX)
+    ? own.groups.get(about.slice(CROSSING_SENSOR_PREFIX.length))
+    : undefined;
   if (group !== undefined) {
     return { component: { kind: 'group', number: group }, code: 'A0101', details: {} };
   }

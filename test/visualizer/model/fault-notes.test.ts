@@ -37,6 +37,28 @@ test('every note of a city is understood, except those that change nothing in th
   expect(new Set(notes.map((note) => readFaultNote(note)?.kind))).toContain('stalled');
 });
 
+test('the notes keep the wording that recordings of release 0.1 contain', () => {
+  expect(notes).toEqual(
+    expect.arrayContaining([
+      'cut n1 → n2',
+      'mend n1 → n2',
+      'slow n1 → n2 by 300 ms',
+      'partition n1+n2 | n3',
+      'reunite',
+      'network {"lossRatio":0.2,"latencyMsMax":40}',
+      'clock of n1 drifts by 100 ppm',
+      'stall n1 for 500 ms',
+      'suspend the host of n2 for 500 ms',
+      'kill n3',
+      'start n3 with an empty disk',
+      'kill n4, host and all',
+      'start n4',
+      'stop n4',
+      'heal',
+    ]),
+  );
+});
+
 const changed = (...messages: string[]) =>
   messages.reduce((network, message) => {
     const note = readFaultNote(message) as Extract<FaultNote, { kind: 'network' }>;
