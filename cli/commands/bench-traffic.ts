@@ -170,7 +170,8 @@ const scenariosIn = async (folder: string): Promise<string[]> => {
   const names = await readdir(folder).catch((error) => {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a folder`);
-    throw new OperatorError(readFailure(folder, error).replace('no file', 'no folder'));
+    if (code === 'ENOENT') throw new OperatorError(`there is no folder ${folder}`);
+    throw new OperatorError(readFailure(folder, error));
   });
   const within = await Promise.all(
     names.map(async (name) => {

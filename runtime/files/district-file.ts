@@ -127,13 +127,18 @@ const contentOf = ({ type, children = [], value }: Node): unknown => {
   return Object.fromEntries(entries);
 };
 
-const SYNTAX: Readonly<Record<string, string>> = {
+/** Messages for a missing token, by error code of the parser. */
+const MISSING_TOKEN: Readonly<Record<string, string>> = {
   ValueExpected: 'a value is missing',
   PropertyNameExpected: 'a name in double quotes is missing',
   ColonExpected: 'a colon is missing',
   CommaExpected: 'a comma is missing',
   CloseBraceExpected: '"}" is missing',
   CloseBracketExpected: '"]" is missing',
+};
+
+/** Messages for other syntax errors, by error code of the parser. */
+const SYNTAX: Readonly<Record<string, string>> = {
   EndOfFileExpected: 'something follows after the end',
   InvalidSymbol: 'text must be in double quotes',
   UnexpectedEndOfComment: 'the comment has no end',
@@ -159,8 +164,8 @@ const syntaxText = ({ error, offset }: ParseError, text: string): string => {
     return 'numbers have a decimal point, not a comma';
   }
   const code = printParseErrorCode(error);
-  const what = SYNTAX[code] ?? `there is a mistake (${code})`;
-  if (!what.endsWith('missing')) return what;
+  const what = MISSING_TOKEN[code];
+  if (what === undefined) return SYNTAX[code] ?? `there is a mistake (${code})`;
   const next = text.slice(offset).trimStart()[0];
   if (next === undefined) return `${what} before the end of the file`;
   return /[[\]{}:,]/.test(next) ? `${what} before "${next}"` : what;

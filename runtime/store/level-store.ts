@@ -64,7 +64,7 @@ export const openLevelStore = async (directory: string, trouble: Tell, known?: n
     return await open(directory, trouble, known);
   } catch (error) {
     const reason = reasonOf(error);
-    if (reason === LOCKED) throw new StoreInUseError(`${directory} cannot be used: ${reason}`);
+    if (isLocked(error)) throw new StoreInUseError(`${directory} cannot be used: ${reason}`);
     if (error instanceof CorruptError || isCorruption(error)) {
       const aside = `${directory}.corrupt-${Date.now()}`;
       renameSync(directory, aside);
@@ -311,8 +311,11 @@ class Writer {
   }
 }
 
-/** Only one process at a time can use a store. */
-const LOCKED = 'another process is using it';
+/** Whether another process has the store open. LevelDB allows only one at a time. */
+const isLocked = (error: unknown): boolean => {
+  const { code, cause } = error as NodeJS.ErrnoException;
+  return code === 'LEVEL_LOCKED' || (cause !== undefined && isLocked(cause));
+};
 
 const isCorruption = (error: unknown): boolean => {
   const { code, cause, message } = error as { code?: string; cause?: unknown; message: string };
@@ -324,7 +327,7 @@ const isCorruption = (error: unknown): boolean => {
 /** The reason of a failure, as text for an operator. */
 const reasonOf = (error: unknown): string => {
   const { code, cause, message, syscall } = error as NodeJS.ErrnoException;
-  if (code === 'LEVEL_LOCKED') return LOCKED;
+  if (code === 'LEVEL_LOCKED') return 'another process is using it';
   if (code === 'ENOSPC' || message.includes('No space left')) return 'the disk is full';
   if (cause !== undefined) return reasonOf(cause);
   return syscall === undefined ? message : causeOf(error);

@@ -60,7 +60,7 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
   try {
     const url = await new Promise<string>((resolve, reject) => {
       createInterface({ input: up.stderr }).on('line', (line) => {
-        const [, found] = /The page: (\S+)/.exec(line) ?? [];
+        const [, found] = /(http:\/\/\S+)/.exec(line) ?? [];
         if (found) resolve(found);
       });
       void ended.then(() => reject(new Error('greenwave up has ended')));

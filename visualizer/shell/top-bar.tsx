@@ -3,6 +3,7 @@
  * shortcuts.
  */
 
+import { LogError } from '../../integrations/event-log/log-error.ts';
 import { Icon } from '../elements/icon.tsx';
 import { leaderOf, standingOrders } from '../model/district-view.ts';
 import { cityPlan } from '../sources/city-link.ts';
@@ -134,9 +135,9 @@ const SourceMenu = ({ model, go, open }: Props) => {
     } catch (error) {
       const names = files.map(({ name }) => name);
       const { message } = error as Error;
-      // What is wrong in a line begins with its place.
-      const isPlaced = names.some((name) => message.startsWith(name));
-      const text = isPlaced ? message : `${names.join(', ')} cannot be shown: ${message}`;
+      // A `LogError` already names the file.
+      const text =
+        error instanceof LogError ? message : `${names.join(', ')} cannot be shown: ${message}`;
       model.notice.value = { text, isBad: true };
     }
   };

@@ -82,11 +82,14 @@ const INSTANTS: Readonly<Record<number, string>> = {
   184: 'Power Restored',
 };
 
+/** Power failure and power restored: their parameter has no meaning. */
+const POWER_CODES: readonly number[] = [182, 184];
+
 const findInstants: FinderOf = (give) => ({
   add: ({ at, code, parameter }) => {
     const name = INSTANTS[code];
     if (name === undefined) return;
-    const value = name.startsWith('Power') ? null : parameter;
+    const value = POWER_CODES.includes(code) ? null : parameter;
     give({ name, value, from: at, to: at + INSTANT_MS, isValid: true });
   },
 });

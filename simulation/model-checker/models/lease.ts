@@ -126,7 +126,9 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
     'a read is answered under a lease that runs': (transition) =>
       isServed(transition) && transition.before.stateOf('lease') === 'leading.quiet',
     'a new leader waits for the former lease': (transition) =>
-      answer(transition)?.problems.some((problem) => problem.includes('former leader')) ?? false,
+      answer(transition) !== undefined &&
+      !isServed(transition) &&
+      (leaseOf(transition.before)?.barredUntilMs ?? 0) > 0,
     'a later leader answers a read': (transition) =>
       isServed(transition) && termOf(transition.after) === termMax,
     'a read is answered in a second round or after it': (transition) =>

@@ -118,6 +118,8 @@ interface Options {
   readonly termMax: number;
   readonly entriesMax: number;
   readonly writesMax: number;
+  /** Describes which heartbeats the model delivers, for its list of limits. */
+  readonly heartbeatLimit?: string;
   /** Nodes that stand for election. */
   readonly standing: readonly string[];
   readonly bounds: Bounds;
@@ -138,7 +140,7 @@ export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options
     `at most ${options.entriesMax} entries`,
     `at most ${options.writesMax} writes under way`,
     `only ${options.standing.join(' and ')} may stand`,
-    'beats only of those who lead',
+    options.heartbeatLimit ?? 'beats only of those who lead',
   ],
   opening: options.opening ?? [{ node: nodes[0] as string, fires: 'place' }],
   isWithin: (view) =>

@@ -134,14 +134,14 @@ export const votersModel = ({ standing, adds = false, ...options }: Options): Mo
     termMax: 3,
     entriesMax: adds ? 5 : 4,
     writesMax: 2,
+    heartbeatLimit: 'no beats',
     standing,
     opening: splitOpening(adds ? addition : removal),
   });
   return {
     ...model,
     limits: [
-      ...model.limits.filter((limit) => !limit.startsWith('beats')),
-      'no beats',
+      ...model.limits,
       `timers, alarms and crashes only of ${standing.join(' and ')}`,
       'b alone is asked to change the voters, to b, c and d',
     ],
