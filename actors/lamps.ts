@@ -24,8 +24,11 @@ export interface LampHandlers {
    * bound changes.
    */
   ready(known: { boundMs: number }): void;
-  /** The connection to the driver is lost. Nothing is commanded until `ready`. */
-  lost(reason: string): void;
+  /**
+   * The connection to the driver is lost. Nothing is commanded until `ready`. Pass `code` if the
+   * driver has a different description of the intersection.
+   */
+  lost(reason: string, code?: 'descriptionMismatch'): void;
   /**
    * What all groups show: once when the driver is ready, and at every change. A node starts no
    * sequence before it knows this.
@@ -36,7 +39,8 @@ export interface LampHandlers {
    * connection.
    */
   input(input: Omit<Only<Fact, 'lamps.input'>, 'type'>): void;
-  refused(reason: string): void;
+  /** The driver rejected a command. Pass `code` if it is latched, so that the node raises an alarm. */
+  refused(reason: string, code?: 'latched'): void;
   /** The driver follows the sequence with this ticket from now on. */
   accepted(ticket: number): void;
   /** The driver knows a later incarnation of this node, `by`, and rejects this one. */
@@ -107,17 +111,17 @@ export const lampsActor = (
         ready = known;
         tellReady();
       },
-      lost: (reason) => {
+      lost: (reason, code) => {
         ready = undefined;
         inputs.forget();
-        deliver({ type: 'lamps.lost', reason });
+        deliver({ type: 'lamps.lost', reason, ...(code && { code }) });
       },
       shown: (lamps) => {
         deliver({ type: 'lamps.shown', lamps });
         inputs.shown(lamps);
       },
       input: (input) => inputs.set(input),
-      refused: (reason) => deliver({ type: 'lamps.refused', reason }),
+      refused: (reason, code) => deliver({ type: 'lamps.refused', reason, ...(code && { code }) }),
       accepted: (ticket) => deliver({ type: 'lamps.accepted', ticket }),
       outlived: (by) => deliver({ type: 'lamps.outlived', by }),
     });

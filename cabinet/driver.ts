@@ -25,6 +25,7 @@ import type {
   Timeline,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { createJudge, type Judge } from '../protocol/cabinet/lamp-safety-judge.ts';
+import { LATCHED_PREFIX } from '../protocol/cabinet/latch-refusal.ts';
 import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
@@ -315,7 +316,7 @@ class LampDriver implements Driver {
 
   /** Why it obeys nobody. */
   #barred(): string | undefined {
-    if (this.#mode === 'latched') return `latched to flashing: ${this.#reason}`;
+    if (this.#mode === 'latched') return `${LATCHED_PREFIX}${this.#reason}`;
     return this.isEnding() ? 'the driver is ending' : undefined;
   }
 

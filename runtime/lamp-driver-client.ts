@@ -5,6 +5,7 @@ import type { LampHandlers, OpenLamps } from '../actors/lamps.ts';
 import type { Door } from '../cabinet/address.ts';
 import { connectLamps } from '../cabinet/client.ts';
 import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
+import { parseRefusalCode } from '../protocol/cabinet/latch-refusal.ts';
 import type { Show } from '../protocol/cluster/event.ts';
 import { isLater, type LastSequence } from '../protocol/cluster/incarnation.ts';
 
@@ -56,12 +57,13 @@ export const lampsAt =
         entered: (line) => {
           if (isOutlived(line.last)) return;
           if (line.digest === digest) readiness.gain(client.synced()?.boundMs ?? 0);
-          else readiness.reject('the lamp driver guards another description of the intersection');
+          else readiness.mismatch('the lamp driver guards another description of the intersection');
         },
         compared: () => readiness.compared(client.synced()?.boundMs ?? Number.POSITIVE_INFINITY),
         answer: (line) => {
           if (isOutlived(line.last)) return;
-          if (line.refused !== undefined) handlers.refused(line.refused);
+          if (line.refused !== undefined)
+            handlers.refused(line.refused, parseRefusalCode(line.refused));
           else if (asked && line.counter === asked.counter) handlers.accepted(asked.ticket);
         },
         showing: (line) => {
@@ -137,11 +139,11 @@ class Readiness {
     this.#handlers.lost(reason);
   }
 
-  /** The driver is there, but must not be used: reported also when it was lost before. */
-  reject(reason: string): void {
+  /** Reports a driver with a different description, even if it was already reported as lost. */
+  mismatch(reason: string): void {
     if (this.#told === 'rejected') return;
     this.#told = 'rejected';
-    this.#handlers.lost(reason);
+    this.#handlers.lost(reason, 'descriptionMismatch');
   }
 
   #tell(measuredMs: number): void {

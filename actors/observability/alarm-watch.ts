@@ -5,7 +5,6 @@
  * An alarm ends when the node sees that its cause is gone, never by time: a list that forgets is no
  * list of what is wrong.
  */
-import { isLossReport } from '../../machines/consensus/lost-entries.ts';
 import {
   ALARMS_MAX,
   type Alarm,
@@ -16,10 +15,8 @@ import {
   REASON_CHARS_MAX,
 } from '../../protocol/alarms.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import { LATCHED_PREFIX } from '../../protocol/cabinet/latch-refusal.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-
-/** How a lamp driver begins its refusal of commands while it is latched. */
-const LATCHED = 'latched to flashing: ';
 
 export interface AlarmWatchOptions {
   readonly node: string;
@@ -69,8 +66,10 @@ export class AlarmWatch {
     const { node, intersection } = this.#options;
     switch (event.type) {
       case 'lamps.refused':
-        if (!event.reason.startsWith(LATCHED)) return;
-        this.raise('lampsLatched', event.reason.slice(LATCHED.length), intersection);
+        // A custom `LampPort` may pass on the driver's text without a code.
+        if (event.reason.startsWith(LATCHED_PREFIX)) {
+          this.raise('lampsLatched', event.reason.slice(LATCHED_PREFIX.length), intersection);
+        } else if (event.code === 'latched') this.raise('lampsLatched', event.reason, intersection);
         return;
       case 'lamps.shown':
         if (this.#alarms.length > 0 && !isFlashing(event.lamps)) {
@@ -78,7 +77,7 @@ export class AlarmWatch {
         }
         return;
       case 'lamps.lost':
-        if (event.reason.includes('another description')) {
+        if (event.code === 'descriptionMismatch') {
           this.end('lampsLost', intersection);
           this.raise('lampsMismatched', event.reason, intersection);
         } else this.raise('lampsLost', event.reason, intersection);
@@ -118,7 +117,7 @@ export class AlarmWatch {
         return;
       case 'replica.refused':
         // The leader reports it as well, but it is this node that has to be seen to.
-        if (isLossReport(event.reason) && event.peer !== node) {
+        if (event.code === 'entriesLost' && event.peer !== node) {
           this.raise('entriesLost', event.reason);
         }
         return;

@@ -63,19 +63,14 @@ export const createJournal = (options: JournalOptions) => {
       const id = messageId(fact.peerIncarnation, fact.counter);
       write({ t, node, kind: 'repeated', type, peer, id, bytes });
     } else if (fact.type === 'wire.refused') {
-      const { reason, peer } = fact;
-      write({ t, node, kind: 'refused', reason, ...(peer !== undefined && { peer }) });
+      write({ t, node, kind: 'refused', ...refusalFields(fact) });
     } else if (!UNTOLD.has(fact.type)) {
       const { at, ...told } = withoutState(fact) as Fact & { at: number };
       // The node's own clock means nothing to readers. The group's time does, because plans refer
       // to it.
       const group = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
       write({ t, node, kind: 'fact', event: told as Fact, ...group, ...caused() });
-      const reason = refusalIn(fact);
-      if (reason !== undefined) {
-        const peer = 'peer' in fact ? { peer: fact.peer } : {};
-        write({ t, node, kind: 'refused', reason, ...peer });
-      }
+      if (isRefusal(fact)) write({ t, node, kind: 'refused', ...refusalFields(fact) });
     }
   };
 
@@ -93,11 +88,21 @@ export const createJournal = (options: JournalOptions) => {
   return { event, follow };
 };
 
-/** The reason, if the fact is a rejection. */
-const refusalIn = (fact: Fact): string | undefined =>
+interface Refusal {
+  readonly reason: string;
+  readonly code?: string;
+  readonly peer?: string;
+}
+
+const refusalFields = ({ reason, code, peer }: Refusal): Refusal => ({
+  reason,
+  ...(code !== undefined && { code }),
+  ...(peer !== undefined && { peer }),
+});
+
+/** Whether the event gets a `refused` line in addition to its `fact` line. */
+const isRefusal = (fact: Fact): fact is Fact & Refusal =>
   fact.type === 'membership.refused' ||
   fact.type === 'replica.refused' ||
   fact.type === 'enrolment.refused' ||
-  fact.type === 'membership.duplicate'
-    ? fact.reason
-    : undefined;
+  fact.type === 'membership.duplicate';

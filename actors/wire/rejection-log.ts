@@ -5,7 +5,10 @@
 
 import type { Fault } from '../../protocol/cluster/codec.ts';
 
-/** Why a message was rejected. The list is fixed, so that the number of counters is bounded. */
+/**
+ * Why a message was rejected. The list is fixed, so that the number of counters is bounded. The
+ * values are protocol constants (metric labels and journal codes): do not reword them.
+ */
 export type RejectionReason =
   | 'too long'
   | 'unsealed'
@@ -36,7 +39,7 @@ export interface Rejection {
 
 export interface RejectionLogOptions {
   readonly now: () => number;
-  readonly report: (reason: string, source: string) => void;
+  readonly report: (reason: string, source: string, code: RejectionReason) => void;
 }
 
 interface Logged {
@@ -64,7 +67,7 @@ export class RejectionLog {
     }
     const more = told?.untold ?? 0;
     this.#logged.set(why, { atMs: nowMs, untold: 0 });
-    report(more > 0 ? `${detail()} (and ${more} more like it since)` : detail(), source);
+    report(more > 0 ? `${detail()} (and ${more} more like it since)` : detail(), source, why);
   }
 
   /** The number of rejected messages so far, by reason and source. */

@@ -139,7 +139,7 @@ class Wire {
     const { clock, deliver, decode, seal } = options;
     const rejections = new RejectionLog({
       now: clock.now,
-      report: (reason, peer) => deliver({ type: 'wire.refused', reason, peer }),
+      report: (reason, peer, code) => deliver({ type: 'wire.refused', reason, code, peer }),
     });
     options.rejections?.(() => rejections.counts());
     this.#challenge =

@@ -61,10 +61,8 @@ const factText = (event: Fact): string | undefined => {
 };
 
 /** Advice for a rejection, where the remedy is not obvious. */
-const remedyOf = (reason: string): string =>
-  reason.startsWith('another contract')
-    ? ' (one of the two needs the district file of the other)'
-    : '';
+const remedyOf = (code: string | undefined): string =>
+  code === 'contractMismatch' ? ' (one of the two needs the district file of the other)' : '';
 
 /** The text of a line, without its time. */
 export const textOf = (line: JournalLine): string | undefined => {
@@ -73,7 +71,7 @@ export const textOf = (line: JournalLine): string | undefined => {
       return factText(line.event);
     case 'refused':
       return pc.red(
-        `refused${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.reason)}`,
+        `refused${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
       );
     case 'error':
       return pc.red(line.message);

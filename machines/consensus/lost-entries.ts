@@ -60,8 +60,5 @@ export const lossReport = (index: number, follower: string, leader: string): Emi
     `it leads without entries up to ${index}, which ${follower} knows to be committed: a store was ` +
     `put back from an old backup. Agree again on what is missing, and start ${follower} with an ` +
     'empty store when all others run',
+  code: 'entriesLost',
 });
-
-/** Whether a refusal is such a report. */
-export const isLossReport = (reason: string): boolean =>
-  reason.startsWith('it leads without entries');

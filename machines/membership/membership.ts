@@ -453,6 +453,7 @@ export const membershipMachine = setup({
         type: 'membership.refused',
         peer,
         reason: `another contract: ${differences.join('; ')}`,
+        code: 'contractMismatch',
       });
       // The answer lets the other side report the keys too.
       enqueue.emit(ourContract(context));

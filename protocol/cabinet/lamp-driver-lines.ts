@@ -15,6 +15,7 @@ import { processFiguresSchema } from '../host-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
 import { lampSchema } from './lamp.ts';
+import { LATCHED_PREFIX } from './latch-refusal.ts';
 
 /** The most bytes of one line, in either direction. */
 export const LAMP_LINE_BYTES_MAX = 65_536;
@@ -302,7 +303,9 @@ export const answerSchema = Type.Object(
     incarnation: incarnationSchema,
     counter: Type.Integer(),
     refused: Type.Optional(
-      Type.String({ description: 'Why the sequence was rejected. The lamps continue as before.' }),
+      Type.String({
+        description: `Why the sequence was rejected. The lamps continue as before. Starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
+      }),
     ),
     last: Type.Optional(lifeSchema),
   },

@@ -520,8 +520,8 @@ export const facts = {
     peer,
     why: Type.Enum(['reset', 'refused', 'unreachable', 'overflow']),
   }),
-  /** A message from outside was rejected. */
-  'wire.refused': Type.Object({ reason, peer: Type.Optional(text) }),
+  /** An incoming message was rejected. `code` is the kind of rejection, as counted in the metrics. */
+  'wire.refused': Type.Object({ reason, code: Type.Optional(text), peer: Type.Optional(text) }),
   /** A message was sent. `counter` identifies it within this incarnation. */
   'wire.said': Type.Object({ message: text, to: text, counter: count, bytes: count }),
   /** A repeated message was received and dropped. */
@@ -548,8 +548,8 @@ export const facts = {
   'orders.changed': Type.Object({ orders: Type.Array(orderSchema) }),
   /** What the lamp driver shows. */
   'lamps.shown': Type.Object({ lamps: recordOf(lampSchema) }),
-  /** The lamp driver rejected a sequence or this node. */
-  'lamps.refused': Type.Object({ reason }),
+  /** The lamp driver rejected a sequence or this node. `code` is set if the driver is latched. */
+  'lamps.refused': Type.Object({ reason, code: Type.Optional(Type.Enum(['latched'])) }),
   /** The lamp driver follows the sequence with this ticket from now on, and no earlier one. */
   'lamps.accepted': Type.Object({ ticket: count }),
   /**
@@ -557,8 +557,11 @@ export const facts = {
    * when that changes.
    */
   'lamps.ready': Type.Object({ boundMs: Type.Optional(milliseconds) }),
-  /** The connection to the lamp driver is lost. */
-  'lamps.lost': Type.Object({ reason }),
+  /**
+   * The connection to the lamp driver is lost. `code` is set if the driver is reachable, but has a
+   * different description of the intersection.
+   */
+  'lamps.lost': Type.Object({ reason, code: Type.Optional(Type.Enum(['descriptionMismatch'])) }),
   /** The lamp driver knows a later incarnation of this node and rejects this one. */
   'lamps.outlived': Type.Object({ by: count }),
   /**
@@ -641,8 +644,15 @@ export const facts = {
   }),
   /** The leader's view lacks this peer, which is in ours. It may have failed. */
   'membership.doubted': Type.Object({ peer }),
-  /** A node was rejected because of its contract, its protocol version or its description. */
-  'membership.refused': Type.Object({ peer, reason }),
+  /**
+   * A node was rejected because of its contract, its protocol version or its description. `code` is
+   * set if the contracts differ.
+   */
+  'membership.refused': Type.Object({
+    peer,
+    reason,
+    code: Type.Optional(Type.Enum(['contractMismatch'])),
+  }),
   /** Another node has this node's id. */
   'membership.duplicate': Type.Object({ reason }),
   /** This node belongs to `group`. `voters` are the group's first voters, if they are known. */
@@ -695,8 +705,12 @@ export const facts = {
   }),
   /** The entry at `index` is committed. */
   'replica.committed': Type.Object({ index: count, term: count, command }),
-  /** The leader rejected a peer's command, or committed entries are lost. */
-  'replica.refused': Type.Object({ peer, reason }),
+  /** The leader rejected a peer's command, or, if `code` is set, committed entries are lost. */
+  'replica.refused': Type.Object({
+    peer,
+    reason,
+    code: Type.Optional(Type.Enum(['entriesLost'])),
+  }),
   /**
    * A leader that stops accepts no more commands. `holders` are the voters with its complete log.
    */

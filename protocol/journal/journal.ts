@@ -118,6 +118,12 @@ export const journalTable = {
     ...common,
     kind: Type.Literal('refused'),
     reason: text,
+    code: Type.Optional(
+      Type.String({
+        description:
+          'The kind of rejection. Programs should match this, because the wording of `reason` may change.',
+      }),
+    ),
     peer: Type.Optional(text),
   }),
   /**
@@ -199,7 +205,7 @@ export type JournalLine = Common &
     | ({ kind: 'heard' | 'repeated' } & Carried)
     | ({ kind: 'said'; contents?: object } & Carried & Caused)
     | ({ kind: 'state'; machine: string; value: unknown } & Caused)
-    | { kind: 'refused'; reason: string; peer?: string }
+    | { kind: 'refused'; reason: string; code?: string; peer?: string }
     | { kind: 'error'; message: string }
     | ({ kind: 'alarm' } & Omit<AlarmChange, 'node'>)
     | {

@@ -283,16 +283,17 @@ class JoinedObserver implements Observer {
 const REASONS_MAX = 5;
 
 export class RejectionReasons {
-  readonly #reasons = new Set<string>();
+  /** The first text for each sender and kind of rejection. */
+  readonly #reasons = new Map<string, string>();
   readonly #remedies = new Set<string>();
 
   record = (event: Emitted): void => {
     if (event.type !== 'wire.refused' || this.#reasons.size >= REASONS_MAX) return;
-    // Repetitions differ only in their count.
-    const reason = event.reason.replace(/ \(and \d+ more.*$/, '');
-    const remedy = remedyFor(reason);
-    if (remedy === undefined) this.#reasons.add(`; of ${event.peer}: ${reason}`);
-    else this.#remedies.add(`\n${remedy}`);
+    const { code = '', peer, reason } = event;
+    const key = `${peer} ${code}`;
+    const remedy = remedyFor(code);
+    if (remedy !== undefined) this.#remedies.add(`\n${remedy}`);
+    else if (!this.#reasons.has(key)) this.#reasons.set(key, `; of ${peer}: ${reason}`);
   };
 
   /**
@@ -300,7 +301,7 @@ export class RejectionReasons {
    * reasons are its consequences: without a key, sealed connections are “not JSON”.
    */
   get text(): string {
-    return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons)].join('');
+    return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
   }
 }
 

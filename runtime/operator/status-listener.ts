@@ -10,6 +10,7 @@ import type { Heard, Message } from '../../protocol/cluster/event.ts';
 import {
   isSealed,
   SEALED_TEXT,
+  type SealFault,
   sealFaultText,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Keyring } from '../../transport/keyring.ts';
@@ -20,21 +21,25 @@ import { HeardNodes } from './heard-nodes.ts';
 const OTHER_KEYS =
   'A district is here, but with other keys: name its own file with --key-file. If that file missed a step of a rotation: greenwave key repair.';
 
+type KeyFault = SealFault | 'sealed';
+
+const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...sealFaultText, sealed: SEALED_TEXT };
+
 /** What to do about messages of a district whose keys this command does not have. */
 const REMEDIES: Readonly<Record<string, string>> = {
-  [SEALED_TEXT]: 'A district is here, but it uses keys: add --key-file FILE.',
-  [sealFaultText['unknown key']]: OTHER_KEYS,
-};
+  sealed: 'A district is here, but it uses keys: add --key-file FILE.',
+  'unknown key': OTHER_KEYS,
+} satisfies Partial<Record<KeyFault, string>>;
 
-/** The same for one reason of a rejection, if there is something to do. */
-export const remedyFor = (reason: string): string | undefined => REMEDIES[reason];
+/** Returns advice for the `code` of a `wire.refused` event, if there is any. */
+export const remedyFor = (code: string): string | undefined => REMEDIES[code];
 
 export class StatusListener implements Handlers {
   readonly known = new HeardNodes();
   readonly #keyring: Keyring | undefined;
   readonly #challenge: FreshnessChallenge | undefined;
   readonly #replayCheck: ReplayCheck;
-  readonly #faults = new Map<string, number>();
+  readonly #faults = new Map<KeyFault, number>();
   readonly #id = `status-${process.pid}`;
   readonly #incarnation = newIncarnation();
   #counter = 0;
@@ -80,14 +85,15 @@ export class StatusListener implements Handlers {
   /** What was rejected, as text for operators. */
   rejections(): string[] {
     return [...this.#faults].map(
-      ([fault, count]) => REMEDIES[fault] ?? `${count} messages were not taken: ${fault}`,
+      ([fault, count]) =>
+        REMEDIES[fault] ?? `${count} messages were not taken: ${FAULT_TEXTS[fault]}`,
     );
   }
 
-  #faultOf(bytes: Uint8Array): string | undefined {
-    if (!this.#keyring) return isSealed(bytes) ? SEALED_TEXT : undefined;
+  #faultOf(bytes: Uint8Array): KeyFault | undefined {
+    if (!this.#keyring) return isSealed(bytes) ? 'sealed' : undefined;
     const opened = this.#keyring.open(bytes);
-    return 'fault' in opened ? sealFaultText[opened.fault] : undefined;
+    return 'fault' in opened ? opened.fault : undefined;
   }
 
   #send(message: Message): void {

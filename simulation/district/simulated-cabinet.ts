@@ -9,6 +9,7 @@ import { Inputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
 import { isLater, type LastSequence } from '../../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { HostClock } from './simulated-host.ts';
@@ -98,8 +99,9 @@ export class Cabinet {
           const last = this.#driver.lastWordOf(node);
           if (last && isLater(last, word)) {
             this.#send(connection, () => handlers.outlived(last.incarnation));
-          } else if (refused !== undefined) this.#send(connection, () => handlers.refused(refused));
-          else if (ticket !== undefined) this.#send(connection, () => handlers.accepted(ticket));
+          } else if (refused !== undefined) {
+            this.#send(connection, () => handlers.refused(refused, parseRefusalCode(refused)));
+          } else if (ticket !== undefined) this.#send(connection, () => handlers.accepted(ticket));
         };
         this.#clock.setTimeout(send, LATENCY_MS);
       };

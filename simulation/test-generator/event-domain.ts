@@ -97,6 +97,8 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
   store: (_, { from, peer }) => [`s${from ?? peer ?? 'a'}`, 'other'],
   node: ['a', 'c'],
   voters: (context) => [[...PEERS, idIn(context)].sort().map(voter), [voter('a')]],
+  // Codes are for alarms and the journal. No machine reads them.
+  code: [undefined],
   former: [undefined],
   next: [undefined],
   changes: [['timing.retryMs']],

@@ -358,7 +358,7 @@ given('a node; contract.changed, timing 3000 5000 320 8 300 40 500 1200 150 5000
   in offline
   membership.contract → stays
     says membership.refused {peer: a, reason: "another contract: timing.retryMs: 500 here, 600
-      there"}
+      there", code: contractMismatch}
     says wire.send of 588 characters, digest 45fff81dbedfa989
     refused.a = 1
 `);

@@ -523,7 +523,7 @@ given('a node; genesis.formed; election.elected', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "it leads without entries up to 1, which a knows to be
       committed: a store was put back from an old backup. Agree again on what is missing, and start
-      a with an empty store when all others run"}
+      a with an empty store when all others run", code: entriesLost}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -945,7 +945,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "it leads without entries up to 1, which a knows to be
       committed: a store was put back from an old backup. Agree again on what is missing, and start
-      a with an empty store when all others run"}
+      a with an empty store when all others run", code: entriesLost}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -1074,7 +1074,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "it leads without entries up to 1, which a knows to be
       committed: a store was put back from an old backup. Agree again on what is missing, and start
-      a with an empty store when all others run"}
+      a with an empty store when all others run", code: entriesLost}
 `);
 
 given('a node; genesis.formed; election.elected, leader a; replica.request', `

@@ -160,6 +160,7 @@ test('a node that has left is not superseded by its own farewell', async () => {
 test('a driver that comes later, with another description, is told from one that is not there', async () => {
   const path = join(temporaryFolder(), 's');
   const told: string[] = [];
+  const codes: unknown[] = [];
   const silent = { ready: () => {}, input: () => {}, shown: () => {}, accepted: () => {} };
   const port = lampsAt({ door: { path } })(
     { node: 'n1', intersection: 'crossing', incarnation: 1, digest: 'another' },
@@ -167,7 +168,10 @@ test('a driver that comes later, with another description, is told from one that
       ...silent,
       refused: () => {},
       outlived: () => {},
-      lost: (reason) => told.push(reason),
+      lost: (reason, code) => {
+        told.push(reason);
+        codes.push(code);
+      },
     },
   );
   await vi.waitFor(() => expect(told).toHaveLength(1), 4_000);
@@ -179,4 +183,32 @@ test('a driver that comes later, with another description, is told from one that
   });
   await vi.waitFor(() => expect(told).toHaveLength(2), 8_000);
   expect(told[1]).toBe('the lamp driver guards another description of the intersection');
+  expect(codes).toEqual([undefined, 'descriptionMismatch']);
+});
+
+test('a latched driver refuses with the prefix that release 0.1 matches, and the port adds the code', async () => {
+  const path = join(temporaryFolder(), 's');
+  const cabinet = await openCabinet({ path }, openOptions);
+  cabinet.drivers.get('crossing')?.fail('a bulb failed');
+  const [ready, refused] = [vi.fn(), vi.fn()];
+  const ignored = {
+    input: () => {},
+    shown: () => {},
+    accepted: () => {},
+    outlived: () => {},
+    lost: () => {},
+  };
+  const port = lampsAt({ door: { path } })(
+    { node: 'n1', intersection: 'crossing', incarnation: 1, digest: digestOf(quickCrossing()) },
+    { ...ignored, ready, refused },
+  );
+  onTestFinished(async () => {
+    port.close();
+    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    await cabinet.close();
+  });
+  await vi.waitFor(() => expect(ready).toHaveBeenCalled(), 4_000);
+  port.flash?.({ lamps: 'red', untilMs: performance.now() + 10_000 });
+  await vi.waitFor(() => expect(refused).toHaveBeenCalled(), 4_000);
+  expect(refused.mock.calls).toEqual([['latched to flashing: a bulb failed', 'latched']]);
 });

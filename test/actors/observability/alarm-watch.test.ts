@@ -56,10 +56,7 @@ const rows: readonly (readonly [
   [
     'lampsMismatched',
     'x1',
-    {
-      type: 'lamps.lost',
-      reason: 'the lamp driver guards another description of the intersection',
-    },
+    { type: 'lamps.lost', reason: 'r', code: 'descriptionMismatch' },
     { type: 'lamps.ready' },
   ],
   ['lampsLost', 'x1', { type: 'lamps.lost', reason: 'r' }, { type: 'lamps.ready' }],
@@ -89,6 +86,37 @@ test.each(rows)('%s is raised once, and ended', (alarm, about, raise, end) => {
   expect(told.map(({ standing }) => standing)).toEqual(['raised', 'ended']);
 });
 
+test.each<[alarm: string, event: Fact]>([
+  ['lampsLatched', { type: 'lamps.refused', reason: 'any wording', code: 'latched' }],
+  ['lampsMismatched', { type: 'lamps.lost', reason: 'any wording', code: 'descriptionMismatch' }],
+  [
+    'entriesLost',
+    { type: 'replica.refused', peer: 'n2', reason: 'any wording', code: 'entriesLost' },
+  ],
+])('%s is raised from its code, whatever the wording', (alarm, event) => {
+  const { alarms, see } = watch();
+  see(event);
+  expect(alarms.standing()).toMatchObject([{ alarm, reason: 'any wording' }]);
+});
+
+test.each([{}, { code: 'latched' }] as const)(
+  'the latch prefix raises lampsLatched and is removed from the reason, given %o',
+  (code) => {
+    const { alarms, see } = watch();
+    see({ type: 'lamps.refused', reason: 'latched to flashing: a bulb failed', ...code });
+    expect(alarms.standing()).toMatchObject([{ alarm: 'lampsLatched', reason: 'a bulb failed' }]);
+  },
+);
+
+test('without a code, the wording raises neither lampsMismatched nor entriesLost', () => {
+  const { alarms, see } = watch();
+  see(
+    { type: 'lamps.lost', reason: 'the lamp driver guards another description' },
+    { type: 'replica.refused', peer: 'n2', reason: 'it leads without entries up to 7' },
+  );
+  expect(alarms.standing()).toMatchObject([{ alarm: 'lampsLost' }]);
+});
+
 test('who sees to something is known until that ends', () => {
   const { alarms, told, see } = watch();
   see(left('failed'), { type: 'election.lost', term: 1, reason: 'r' });
@@ -108,8 +136,8 @@ test('who sees to something is known until that ends', () => {
 
 test('a lamp driver that returns with another description is no longer lost, but mismatched', () => {
   const { alarms, see } = watch();
-  const reason = 'the lamp driver guards another description of the intersection';
-  see({ type: 'lamps.lost', reason: 'r' }, { type: 'lamps.lost', reason });
+  const lost = { type: 'lamps.lost', reason: 'r' } as const;
+  see(lost, { ...lost, code: 'descriptionMismatch' });
   expect(alarms.standing()).toMatchObject([{ alarm: 'lampsMismatched' }]);
 });
 

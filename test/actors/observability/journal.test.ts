@@ -4,9 +4,11 @@
  */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
+import { Trace } from '../../../actors/bus/causality.ts';
+import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
-import { facts } from '../../../protocol/cluster/event.ts';
-import { journalSchema } from '../../../protocol/journal/journal.ts';
+import { type Fact, facts } from '../../../protocol/cluster/event.ts';
+import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
 import { UNTOLD } from '../../../protocol/journal/told-facts.ts';
 import { Town } from '../town.ts';
 
@@ -51,6 +53,30 @@ test('it records how exactly the clock of the lamp driver is known', () => {
   );
   expect(ready.length).toBeGreaterThanOrEqual(4);
   for (const event of ready) expect(event).toEqual({ type: 'lamps.ready', boundMs: 0 });
+});
+
+test.each([
+  { type: 'wire.refused', peer: 'n2', reason: 'r', code: 'forged' },
+  { type: 'membership.refused', peer: 'n2', reason: 'r', code: 'contractMismatch' },
+] satisfies Fact[])('the refused line for $type has the code of the event', (event) => {
+  const lines: JournalLine[] = [];
+  const journal = createJournal({
+    node: 'n1',
+    incarnation: 1,
+    trace: new Trace(),
+    hasContents: false,
+    wall: () => 0,
+    write: (written) => lines.push(written),
+  });
+  journal.event(event);
+  expect(lines.at(-1)).toEqual({
+    t: 0,
+    node: 'n1',
+    kind: 'refused',
+    peer: 'n2',
+    reason: 'r',
+    code: event.code,
+  });
 });
 
 test('the lines of each node are in order of time', () => {

@@ -150,7 +150,7 @@ describe('rejected and logged are', () => {
     world.ears[0]?.port.sendAll(noise);
     world.run(500);
     expect(world.delivered.slice(1)).toMatchObject([
-      { type: 'wire.refused', reason: 'not JSON (and 49 more like it since)' },
+      { type: 'wire.refused', reason: 'not JSON (and 49 more like it since)', code: 'not JSON' },
     ]);
   });
 });

@@ -1,6 +1,6 @@
-/** The time of day that terminals print says which time it is. */
+/** Journal lines as terminals print them: the time of day, and advice for rejections. */
 import { expect, test } from 'vitest';
-import { timeOfDay } from '../../../cli/output/journal-text.ts';
+import { textOf, timeOfDay } from '../../../cli/output/journal-text.ts';
 
 const instant = Date.parse('2026-10-25T00:30:59.007Z');
 
@@ -23,4 +23,12 @@ test('by default it is the local time of this host', () => {
 
 test('the two hours of the night in which daylight saving time ends can be told apart', () => {
   expect(timeOfDay(instant, 120)).not.toBe(timeOfDay(instant + 3_600_000, 60));
+});
+
+test('advice for a contract mismatch depends on the code, not on the wording', () => {
+  const line = { t: 0, node: 'n1', kind: 'refused', reason: 'another contract' } as const;
+  expect(textOf({ ...line, reason: 'any wording', code: 'contractMismatch' })).toContain(
+    'district file',
+  );
+  expect(textOf(line)).not.toContain('district file');
 });

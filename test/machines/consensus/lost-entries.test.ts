@@ -24,6 +24,7 @@ const stores = { type: 'storage.write' };
 const reports = (leader: string, index: number, follower: string) => ({
   type: 'replica.refused',
   peer: leader,
+  code: 'entriesLost',
   reason: expect.stringContaining(
     `it leads without entries up to ${index}, which ${follower} knows to be committed`,
   ) as string,

@@ -139,6 +139,7 @@ describe('a node with another contract', () => {
     const ours = memberOf();
     const theirs = memberOf({ id: 'n2', store: 's2', contract: other });
     const reasons: string[] = [];
+    const codes: unknown[] = [];
     const messages: unknown[] = [];
     /** Carries all messages to the other side until both are silent. */
     const exchange = (said: ReturnType<typeof sent>, isOurs: boolean) => {
@@ -150,6 +151,7 @@ describe('a node with another contract', () => {
         const hearer = isOurs ? theirs : ours;
         const answer = hearer.hear(heard(isOurs ? 'n1' : 'n2', message));
         reasons.push(...only(answer, 'membership.refused').map(({ reason }) => reason));
+        codes.push(...only(answer, 'membership.refused').map(({ code }) => code));
         exchange(sent(answer), !isOurs);
       }
     };
@@ -158,6 +160,7 @@ describe('a node with another contract', () => {
       exchange(sent(theirs.pass(5000)), false);
     }
     expect(reasons.sort()).toEqual([here, there]);
+    expect(codes).toEqual(['contractMismatch', 'contractMismatch']);
     expect(messages.filter((type) => type === 'membership.contract').length).toBeLessThan(5);
     expect([viewOf(ours), viewOf(theirs)]).toEqual([{}, {}]);
   });

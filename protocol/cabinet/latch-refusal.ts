@@ -1,0 +1,11 @@
+/**
+ * How a lamp driver reports a latch in the `refused` field of `lamps.answer`. The line cannot carry
+ * a code, because its schema is closed: deployed nodes drop a line that has an unknown field.
+ */
+
+/** Protocol constant: do not reword. The cause of the latch follows this prefix. */
+export const LATCHED_PREFIX = 'latched to flashing: ';
+
+/** Returns the code for the `refused` text of a `lamps.answer`, or undefined if it has none. */
+export const parseRefusalCode = (refused: string): 'latched' | undefined =>
+  refused.startsWith(LATCHED_PREFIX) ? 'latched' : undefined;
