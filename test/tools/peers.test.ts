@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { besidePeer, FigureTable, type Samples } from '../../tools/bench/figure-table.ts';
+import { FigureTable } from '../../tools/bench/figure-table.ts';
 import { bytesSentIn } from '../../tools/bench/peers/etcd.ts';
 import { isInstalled, missingText } from '../../tools/bench/peers/installed-peers.ts';
 import { bytesSentSince } from '../../tools/bench/peers/serf.ts';
@@ -50,47 +50,34 @@ test('the bytes that Serf sent before the measurement, and what it received, do 
 });
 
 describe('the table', () => {
-  const samples: Samples<number> = new Map([
-    ['', [5, 7, 6]],
-    ['etcd', [3, 2, 4]],
-  ]);
-  const same = (value: number) => value;
-
-  test('has a row for each system, and a goal for this revision alone', () => {
+  test('has a row with n, minimum, median, 95th percentile and maximum for each system', () => {
     const table = new FigureTable();
-    table.addEach(['commit', 'ms'], samples, same, besidePeer(samples, same, 'etcd', 2));
-    const [, , , ours, theirs] = table.text([]).split('\n');
-    expect(ours?.split('│').map((cell) => cell.trim())).toEqual([
-      '',
-      'commit',
-      'ms',
-      '3',
-      '6.0',
-      '7.0',
-      '7.0',
-      '6.0 (2 × etcd)',
-      '',
+    const hundred = Array.from({ length: 100 }, (_, index) => 100 - index);
+    const samples = new Map([
+      ['current', hundred],
+      ['etcd', [3, 2, 4]],
     ]);
-    expect(theirs?.split('│').map((cell) => cell.trim())).toEqual([
-      '',
-      'commit (etcd)',
-      'ms',
-      '3',
-      '3.0',
-      '4.0',
-      '4.0',
-      '',
-      '',
+    table.addEach({ label: 'commit', unit: 'ms' }, samples);
+    const rows = table.text().split('\n').slice(3, 5);
+    expect(
+      rows.map((row) =>
+        row
+          .split('│')
+          .slice(1, -1)
+          .map((cell) => cell.trim()),
+      ),
+    ).toEqual([
+      ['commit (current)', 'ms', '100', '1.0', '51.0', '96.0', '100', ''],
+      ['commit (etcd)', 'ms', '3', '2.0', '3.0', '4.0', '4.0', ''],
     ]);
   });
 
-  test('has no goal beside a system that did not take part', () => {
-    expect(besidePeer(samples, same, 'Serf')).toBeUndefined();
-  });
-
-  test('ends with what is not installed, and how to install it', () => {
-    const rows = new FigureTable().text([missingText('Serf')]);
-    expect(rows).toContain('Serf is not installed: apt-get install --no-install-recommends serf');
+  test('ends with the systems that are not installed, and how to install them', () => {
+    const table = new FigureTable();
+    table.note(missingText('Serf'));
+    expect(table.text()).toContain(
+      'Serf is not installed: apt-get install --no-install-recommends serf',
+    );
   });
 });
 

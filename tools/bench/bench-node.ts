@@ -1,6 +1,9 @@
 /**
  * One node of a benchmark, in a process of its own: a real node without lamps. It receives its
  * orders over IPC, and reports what it measures.
+ *
+ * `--compare` runs the baseline revision's own copy of this program, so the options and IPC messages
+ * must stay compatible with earlier revisions.
  */
 
 import { InspectorFeed } from '../../actors/observability/inspector-feed.ts';

@@ -6,16 +6,14 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { BenchNodeOptions, Order, Report } from './bench-node.ts';
 import { benchDistrict } from './processes/bench-district.ts';
 import type { Load, MeasuredCluster, Rest, RestingCluster } from './processes/measured-cluster.ts';
 import { newFolder, removeFolder } from './processes/scratch.ts';
+import type { Revision } from './revision.ts';
 
-/** The folder of this revision's compiled modules. */
-const DIST = fileURLToPath(new URL('../..', import.meta.url));
 const WAIT_MS = 60_000;
 /** How long a node that was started again may take to be admitted. */
 const REJOIN_MS = 1500;
@@ -25,8 +23,7 @@ export interface ClusterOptions {
   readonly isDurable: boolean;
   /** The inspector to which all nodes stream. */
   readonly inspect?: string;
-  /** Where the revision was built that is measured. It is this one by default. */
-  readonly dist?: string;
+  readonly revision: Revision;
 }
 
 /** What a node has taken since its start. */
@@ -45,8 +42,8 @@ export class Cluster implements MeasuredCluster, RestingCluster {
   leader = '';
   term = 0;
 
-  constructor(count: number, { port, isDurable, inspect, dist = DIST }: ClusterOptions) {
-    this.#program = join(dist, 'bench/bench-node.js');
+  constructor(count: number, { port, isDurable, inspect, revision }: ClusterOptions) {
+    this.#program = revision.benchNode;
     this.#inspect = inspect;
     this.#district = benchDistrict(count, port);
     this.#folder = isDurable ? newFolder(true) : undefined;

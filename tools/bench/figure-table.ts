@@ -1,67 +1,56 @@
-/** The table of `npm run bench`: what was measured, of this revision and of what stands beside it. */
+/** Formats the results of `npm run bench`: one row for each measurement and system. */
 import Table from 'cli-table3';
-import type { PeerName } from './peers/installed-peers.ts';
-import { type Spread, spreadOf, twoDigits } from './statistics.ts';
+import { percentile, spreadOf, twoDigits } from './statistics.ts';
 
-/** What was measured of each revision and peer, by its name. This revision's name is empty. */
-export type Samples<T> = ReadonlyMap<string, T[]>;
+/** Samples by the name of the revision or peer system that produced them. */
+export type Samples<T> = ReadonlyMap<string, readonly T[]>;
 
-export const noSamples = <T>(all: readonly { readonly name: string }[]): Samples<T> =>
-  new Map(all.map(({ name }) => [name, []]));
-
-/** The goal to need so many times what a peer needed in this run, if that took part. */
-export const besidePeer = <T>(
+/** Extracts one quantity from every sample. */
+export const mapSamples = <T>(
   samples: Samples<T>,
-  of: (sample: T) => number,
-  peer: PeerName,
-  times = 1,
-): string | undefined => {
-  const reached = samples.get(peer);
-  if (!reached) return undefined;
-  const { median } = spreadOf(reached.map(of));
-  return `${twoDigits(times * median)} (${times === 1 ? '' : `${times} × `}${peer})`;
-};
+  select: (sample: T) => number,
+): Samples<number> => new Map([...samples].map(([name, values]) => [name, values.map(select)]));
 
-interface Row {
-  readonly what: string;
+export interface Measurement {
+  readonly label: string;
   readonly unit: string;
-  readonly spread: Spread;
-  readonly goal: string;
+  /** A limit that the documentation states for this measurement. */
+  readonly limit?: string | undefined;
 }
 
-const COLUMNS = ['', 'unit', 'n', 'p50', 'p99', 'max', 'goal'];
+const COLUMNS = ['measurement', 'unit', 'n', 'min', 'median', 'p95', 'max', 'limit'];
+
+export const createTable = (head: string[]): Table.Table =>
+  new Table({ head, style: { head: [], border: [], compact: true } });
 
 export class FigureTable {
-  readonly #rows: Row[] = [];
+  readonly #rows: (string | number)[][] = [];
+  readonly #notes = new Set<string>();
 
-  add([what, unit]: readonly [string, string], values: readonly number[], goal = ''): void {
-    this.#rows.push({ what, unit, spread: spreadOf(values), goal });
+  add({ label, unit, limit = '' }: Measurement, values: readonly number[]): void {
+    const { n, median, max } = spreadOf(values);
+    const figures = [percentile(values, 0), median, percentile(values, 0.95), max];
+    this.#rows.push([label, unit, n, ...figures.map(formatFigure), limit]);
   }
 
-  /** Adds a row for each that has such a value. The goal is that of this revision. */
-  addEach<T>(
-    [what, unit]: readonly [string, string],
-    samples: Samples<T>,
-    of: (sample: T) => number | undefined,
-    goal?: string,
-  ): void {
-    for (const [name, all] of samples) {
-      const values = all.map(of).filter((value) => value !== undefined);
-      if (values.length === 0) continue;
-      if (name === '') this.add([what, unit], values, goal);
-      else this.add([`${what} (${name})`, unit], values);
-    }
+  /** Adds one row for each system. */
+  addEach({ label, unit }: Measurement, samples: Samples<number>): void {
+    for (const [name, values] of samples) this.add({ label: `${label} (${name})`, unit }, values);
   }
 
-  /** Every note is a row of its own at the end. */
-  text(notes: readonly string[]): string {
-    const style = { head: [], border: [], compact: true };
-    const table = new Table({ head: COLUMNS, style });
-    for (const { what, unit, spread, goal } of this.#rows) {
-      const { n, median, p99, max } = spread;
-      table.push([what, unit, n, twoDigits(median), twoDigits(p99), twoDigits(max), goal]);
-    }
-    for (const content of notes) table.push([{ colSpan: COLUMNS.length, content }]);
+  /** Adds a line below the rows. Duplicates are printed once. */
+  note(text: string): void {
+    this.#notes.add(text);
+  }
+
+  text(): string {
+    const table = createTable(COLUMNS);
+    table.push(...this.#rows);
+    for (const content of this.#notes) table.push([{ colSpan: COLUMNS.length, content }]);
     return table.toString();
   }
 }
+
+/** Keeps one decimal place between 10 and 100, where two digits would hide differences of 5 %. */
+const formatFigure = (value: number): string =>
+  value >= 10 && value < 100 ? value.toFixed(1) : twoDigits(value);

@@ -7,12 +7,18 @@ export interface Spread {
   readonly max: number;
 }
 
-export const spreadOf = (values: readonly number[]): Spread => {
+/** Returns the value at this quantile (0 to 1) without interpolation, or NaN for an empty list. */
+export const percentile = (values: readonly number[], quantile: number): number => {
   const sorted = [...values].sort((a, b) => a - b);
-  const at = (share: number) =>
-    sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
-  return { n: sorted.length, median: at(0.5), p99: at(0.99), max: sorted.at(-1) ?? Number.NaN };
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * quantile))] ?? Number.NaN;
 };
+
+export const spreadOf = (values: readonly number[]): Spread => ({
+  n: values.length,
+  median: percentile(values, 0.5),
+  p99: percentile(values, 0.99),
+  max: percentile(values, 1),
+});
 
 /** Rounds to two significant digits. */
 export const twoDigits = (value: number): string =>

@@ -9,7 +9,7 @@ import { newFolder } from '../processes/scratch.ts';
 export const GO_SOURCES = '/usr/share/gocode';
 
 /** From `dist/tools/bench/peers/`. */
-const HERE = fileURLToPath(new URL('../../../bench/peers/', import.meta.url));
+const HERE = fileURLToPath(new URL('../../../../tools/bench/peers/', import.meta.url));
 
 /** All programs share what Go keeps of their libraries. */
 let folder: string | undefined;

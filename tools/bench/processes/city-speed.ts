@@ -4,7 +4,6 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { CITY_FLAGS } from '../../../cli/commands/simulate.ts';
 
@@ -19,9 +18,8 @@ const RUNS = 5;
 
 export type CityKind = 'rest' | 'faults';
 
-/** Virtual seconds by seconds of processor time, of the revision that was built in `dist`. */
-export const citySpeeds = async (dist: string, kind: CityKind): Promise<number[]> => {
-  const library = join(dist, 'library/greenwave.js');
+/** Returns simulated seconds per CPU second. `library` is the path of a revision's entry module. */
+export const citySpeeds = async (library: string, kind: CityKind): Promise<number[]> => {
   const program = new URL(import.meta.url);
   const child = fork(program, [library, kind], { execArgv: CITY_FLAGS });
   const speeds = once(child, 'message');

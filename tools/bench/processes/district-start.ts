@@ -12,14 +12,14 @@ import { freePorts, newFolder, removeFolder } from './scratch.ts';
 const LIMIT_S = 30;
 
 /** Starts the shipped district of six on ports of its own. Red counts as lit. In milliseconds. */
-export const startDistrict = async (dist: string): Promise<number> => {
+export const startDistrict = async (cli: string): Promise<number> => {
   const folder = newFolder(true);
   const file = join(folder, 'district.json');
   const district = JSON.parse(readFileSync(shippedDistrict, 'utf8')) as DistrictFile;
   const [port] = await freePorts(1);
   writeFileSync(file, JSON.stringify({ ...district, name: 'bench', discovery: { port } }));
   const dark = new Set(district.intersections.map(({ id }) => id));
-  const args = [join(dist, 'bin/greenwave.js'), 'up', file, '--json', '--for', `${LIMIT_S}`];
+  const args = [cli, 'up', file, '--json', '--for', `${LIMIT_S}`];
   const startMs = performance.now();
   const up = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let isLed = false;

@@ -41,6 +41,4 @@ export interface Start {
   readonly ms: number;
   readonly cpuMs: number;
   readonly residentMB: number;
-  /** How long it waited for others, as far as that is known. */
-  readonly waitedMs?: number;
 }

@@ -1,0 +1,69 @@
+/**
+ * The performance guards: limits on how much worse the current revision may be than a baseline
+ * revision that is measured in the same run. Guards compare medians. They are relative because
+ * absolute figures depend on the host and its load.
+ */
+import { createTable } from './figure-table.ts';
+import { spreadOf } from './statistics.ts';
+
+export interface Guard {
+  readonly label: string;
+  readonly unit: string;
+  /** `maxRatio` and `minRatio` limit current ÷ baseline; `maxIncrease` limits current − baseline. */
+  readonly kind: 'maxRatio' | 'minRatio' | 'maxIncrease';
+  readonly limit: number;
+}
+
+export const GUARDS = {
+  failover: { label: 'failover time', unit: 'ms', kind: 'maxRatio', limit: 2 },
+  idleCpu: { label: 'CPU time of an idle follower', unit: 'ms/s', kind: 'maxRatio', limit: 2 },
+  memory: { label: 'resident memory of a node', unit: 'MB', kind: 'maxRatio', limit: 1.3 },
+  up: { label: 'greenwave up to a leader', unit: 'ms', kind: 'maxIncrease', limit: 1000 },
+  memoryCommits: {
+    label: 'throughput in memory',
+    unit: 'commits/s',
+    kind: 'minRatio',
+    limit: 0.25,
+  },
+  diskCommits: { label: 'throughput on disk', unit: 'commits/s', kind: 'minRatio', limit: 0.25 },
+} as const satisfies Record<string, Guard>;
+
+export interface GuardResult {
+  readonly guard: Guard;
+  readonly ratio: number;
+  readonly increase: number;
+  readonly hasPassed: boolean;
+}
+
+/** A guard without samples fails. */
+export const checkGuard = (
+  guard: Guard,
+  samples: { readonly current: readonly number[]; readonly baseline: readonly number[] },
+): GuardResult => {
+  const current = spreadOf(samples.current).median;
+  const baseline = spreadOf(samples.baseline).median;
+  const ratio = current / baseline;
+  const increase = current - baseline;
+  const hasPassed = {
+    maxRatio: ratio <= guard.limit,
+    minRatio: ratio >= guard.limit,
+    maxIncrease: increase <= guard.limit,
+  }[guard.kind];
+  return { guard, ratio, increase, hasPassed };
+};
+
+export const formatGuards = (results: readonly GuardResult[]): string => {
+  const table = createTable(['guard', 'current against baseline', 'limit', 'result']);
+  for (const { guard, ratio, increase, hasPassed } of results) {
+    const { label, unit, kind, limit } = guard;
+    const times = `${ratio.toFixed(2)} ×`;
+    const difference = `${increase < 0 ? '' : '+'}${Math.round(increase)} ${unit}`;
+    const comparison = {
+      maxRatio: [times, `at most ${limit} ×`],
+      minRatio: [times, `at least ${limit} ×`],
+      maxIncrease: [`${times}, ${difference}`, `at most +${limit} ${unit}`],
+    }[kind];
+    table.push([label, ...comparison, hasPassed ? 'pass' : 'FAIL']);
+  }
+  return table.toString();
+};

@@ -1,0 +1,23 @@
+/**
+ * Computes the upper bound on the time from a preemption call to its green at an intersection with
+ * one node. `docs/traffic-control.md` states the formula and its assumptions.
+ *
+ * In the worst case the call arrives just too late to replace the next stage change, and that change
+ * cannot be redirected because a conflicting group stays green through it (`redirectChange` in
+ * `stage-choice.ts`). The change completes, the new stage runs for its minimum green, and a second
+ * change leads to the called group.
+ */
+import { BACK_RED_MS } from '../../../machines/intersection-model/stage-sequence.ts';
+import { LATE_MS } from '../../../machines/signal-control/splits.ts';
+import { AT_ONCE_MS } from '../../../machines/signal-control/stage-choice.ts';
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+
+/** The bound counts from the moment at which the intersection's node receives the call. */
+export const preemptionBoundMs = ({ groups }: Pick<Intersection, 'groups'>): number => {
+  const longestMs = (seconds: (group: Group) => number) => 1000 * Math.max(...groups.map(seconds));
+  const changeMs =
+    longestMs(({ amberS, redClearanceS }) => amberS + Math.max(redClearanceS, BACK_RED_MS / 1000)) +
+    longestMs(({ redAmberS = 0 }) => redAmberS);
+  const minGreenMs = longestMs(({ minGreenS }) => minGreenS) + LATE_MS;
+  return AT_ONCE_MS + changeMs + minGreenMs + changeMs;
+};

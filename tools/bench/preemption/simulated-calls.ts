@@ -1,0 +1,100 @@
+/**
+ * Measures preemption response times in a simulated district. The simulation runs the real nodes and
+ * lamp drivers in virtual time, so the results depend on the seed and not on the host.
+ */
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { District } from '../../../protocol/district/whole-district.ts';
+import { createCity } from '../../../simulation/district/city.ts';
+import { preemptionBoundMs } from './bound.ts';
+
+/** Time for the cluster to bootstrap and for all signals to leave their start-up red. */
+const START_UP_MS = 30_000;
+/** The pause before a call is uniform up to this limit, one cycle of the shipped district's plan. */
+const PAUSE_MS_MAX = 70_000;
+/** A call lasts this much longer than the bound, so that a late green is measured too. */
+const OVERRUN_MS = 5000;
+
+export interface PreemptionSample {
+  readonly intersection: string;
+  readonly group: string;
+  readonly boundMs: number;
+  /** From the command until the intersection's node has received the committed call. */
+  readonly latencyMs: number;
+  /**
+   * From the command to the start of the green that is then held. It is 0 if the group stayed green
+   * throughout, and infinite if the group was not green at the end of the call.
+   */
+  readonly responseMs: number;
+}
+
+/**
+ * Calls every vehicle signal group once, in random order and at random times. Calls at one
+ * intersection do not overlap. Each call is submitted at a random node.
+ *
+ * @throws If the simulation violates an invariant, such as lamp safety.
+ */
+export const simulatePreemptions = async (
+  district: District,
+  seed: number,
+): Promise<PreemptionSample[]> => {
+  /** By call id, which is `intersection/group`. A group that is not green has no entry. */
+  const greenSinceMs = new Map<string, number>();
+  /** By `node/call id`. */
+  const committedMs = new Map<string, number>();
+  const simulation = createCity({
+    seed,
+    district,
+    shown: ({ intersection, lamps }) => {
+      for (const [group, lamp] of Object.entries(lamps)) {
+        const id = `${intersection}/${group}`;
+        if (lamp !== 'green') greenSinceMs.delete(id);
+        else if (!greenSinceMs.has(id)) greenSinceMs.set(id, simulation.now());
+      }
+    },
+    journal: (line) => {
+      if (line.kind !== 'fact' || line.event.type !== 'replica.committed') return;
+      const { command } = line.event;
+      if (command.kind !== 'preempt.call') return;
+      committedMs.set(`${line.node}/${command.id}`, simulation.now());
+    },
+  });
+  const random = simulation.random('preemptions');
+  const samples: PreemptionSample[] = [];
+
+  /** Schedules a call and its evaluation, and returns the time at which the call ends. */
+  const scheduleCall = (target: Intersection, group: string, atMs: number): number => {
+    const { id: intersection, node } = target;
+    const id = `${intersection}/${group}`;
+    const boundMs = preemptionBoundMs(target);
+    const durationMs = boundMs + OVERRUN_MS;
+    const call = { id, intersection, group, forS: durationMs / 1000 };
+    const caller = simulation.place(random.pick(simulation.ids));
+    simulation.at(atMs, () => caller.propose({ kind: 'preempt.call', ...call }));
+    simulation.at(atMs + durationMs, () => {
+      const latencyMs = (committedMs.get(`${node}/${id}`) ?? Number.POSITIVE_INFINITY) - atMs;
+      const responseMs = Math.max(0, (greenSinceMs.get(id) ?? Number.POSITIVE_INFINITY) - atMs);
+      samples.push({ intersection, group, boundMs, latencyMs, responseMs });
+    });
+    return atMs + durationMs;
+  };
+
+  let endMs = START_UP_MS;
+  for (const intersection of district.intersections) {
+    const vehicleGroups = intersection.groups.filter(({ kind }) => kind === 'vehicle');
+    let atMs = START_UP_MS;
+    for (const { id } of random.shuffle(vehicleGroups)) {
+      atMs = scheduleCall(intersection, id, atMs + random.between(1000, PAUSE_MS_MAX));
+    }
+    endMs = Math.max(endMs, atMs);
+  }
+  simulation.start();
+  await simulation.run(endMs + 1);
+  if (simulation.violations.length > 0) {
+    throw new Error(`seed ${seed} violated an invariant: ${JSON.stringify(simulation.violations)}`);
+  }
+  return samples;
+};
+
+/** Whether the green came later than the bound plus the command latency, or not at all. */
+export const exceedsBound = ({ responseMs, latencyMs, boundMs }: PreemptionSample): boolean =>
+  !Number.isFinite(responseMs + latencyMs) || responseMs > latencyMs + boundMs;

@@ -1,0 +1,68 @@
+/** Locates or builds the revisions of Greenwave that a benchmark measures. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { newFolder } from './processes/scratch.ts';
+
+/** The repository root, relative to `dist/tools/bench/`. */
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** The name of the working tree's revision in results. */
+export const CURRENT = 'current';
+
+/** A built checkout, with the absolute paths of its entry points. */
+export interface Revision {
+  readonly name: string;
+  readonly dist: string;
+  readonly cli: string;
+  readonly library: string;
+  readonly benchNode: string;
+}
+
+/** Entry points in `dist`: the current layout, then the layout of version 0.1. */
+const LAYOUTS = [
+  { library: 'index.js', benchNode: 'tools/bench/bench-node.js' },
+  { library: 'library/greenwave.js', benchNode: 'bench/bench-node.js' },
+] as const;
+
+/** @throws If the checkout in `directory` has not been built. */
+export const locateRevision = (name: string, directory: string): Revision => {
+  const dist = resolve(directory, 'dist');
+  const layout = LAYOUTS.find((files) =>
+    Object.values(files).every((file) => existsSync(join(dist, file))),
+  );
+  if (!layout) throw new Error(`${directory} is not a built checkout; run "npm ci" in it`);
+  return {
+    name,
+    dist,
+    cli: join(dist, 'bin/greenwave.js'),
+    library: join(dist, layout.library),
+    benchNode: join(dist, layout.benchNode),
+  };
+};
+
+export const currentRevision = (): Revision => locateRevision(CURRENT, ROOT);
+
+/**
+ * Exports a Git revision to a temporary directory, and builds it with its own dependencies. The
+ * directory is removed when this process exits.
+ */
+const buildRevision = (revision: string): string => {
+  const directory = newFolder(true);
+  const archive = join(directory, 'source.tar');
+  // Standard output is reserved for the results.
+  const run = (cwd: string, program: string, ...args: string[]) =>
+    execFileSync(program, args, { cwd, stdio: ['ignore', process.stderr.fd, 'inherit'] });
+  run(ROOT, 'git', 'archive', '--output', archive, revision);
+  run(directory, 'tar', '-xf', archive);
+  // The package's `prepare` script runs the build.
+  run(directory, 'npm', 'ci', '--include=dev', '--no-audit', '--no-fund');
+  return directory;
+};
+
+/** Resolves the argument of `--compare`: the directory of a built checkout, or a Git revision. */
+export const baselineRevision = (argument: string): Revision =>
+  statSync(argument, { throwIfNoEntry: false })?.isDirectory()
+    ? locateRevision(`baseline ${basename(resolve(argument))}`, argument)
+    : locateRevision(`baseline ${argument}`, buildRevision(argument));

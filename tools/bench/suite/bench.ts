@@ -1,0 +1,99 @@
+/**
+ * `npm run bench`: parses the options, runs the selected parts and prints their results. It exits
+ * with 1 if a guard fails or a preemption exceeds its bound.
+ */
+import { Command, InvalidArgumentError } from 'commander';
+import { FigureTable } from '../figure-table.ts';
+import { formatGuards } from '../guards.ts';
+import { baselineRevision, currentRevision } from '../revision.ts';
+import { benchBorders, benchCentre } from './city.ts';
+import { benchCommits, benchFailover } from './consensus.ts';
+import { benchGuards } from './guards.ts';
+import { benchIdle } from './idle.ts';
+import { benchInspection } from './inspection.ts';
+import { benchAdmission, benchSteps } from './microbenchmarks.ts';
+import { benchLamps, benchPreemption } from './response-times.ts';
+import { type BenchOptions, type BenchRun, log } from './run.ts';
+import { benchSimulation } from './simulation.ts';
+import { benchStartup } from './startup.ts';
+
+const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> = {
+  guards: benchGuards,
+  commits: benchCommits,
+  failover: benchFailover,
+  idle: benchIdle,
+  startup: benchStartup,
+  admission: benchAdmission,
+  steps: benchSteps,
+  simulation: benchSimulation,
+  inspect: benchInspection,
+  preemption: benchPreemption,
+  lamps: benchLamps,
+  centre: benchCentre,
+  borders: benchBorders,
+};
+const PART_NAMES = Object.keys(PARTS);
+
+const parseCount = (text: string): number => {
+  const value = Number(text);
+  if (Number.isInteger(value) && value > 0) return value;
+  throw new InvalidArgumentError('It must be a whole number above zero.');
+};
+
+const parseParts = (text: string): string[] => {
+  const names = text.split(',');
+  if (names.every((name) => PART_NAMES.includes(name))) return names;
+  throw new InvalidArgumentError(`Parts are ${PART_NAMES.join(', ')}.`);
+};
+
+const command = new Command('bench')
+  .description('Measures the performance of Greenwave on this host.')
+  .option('--only <parts>', `comma-separated list of: ${PART_NAMES.join(', ')}`, parseParts)
+  .option(
+    '--compare <baseline>',
+    'also measure this Git revision, or directory of a built checkout',
+  )
+  .option('--kills <n>', 'failovers for each system', parseCount, 11)
+  .option('--loads <n>', 'throughput and start-up samples for each system', parseCount, 5)
+  .option('--calls <n>', 'minimum samples of each command in the part lamps', parseCount, 20)
+  .option('--seeds <n>', 'simulations in the part preemption', parseCount, 20)
+  .option('--no-peers', 'skip etcd, Serf and hashicorp/raft')
+  .parse();
+const { only, compare, ...options } = command.opts<
+  BenchOptions & { only?: string[]; compare?: string }
+>();
+if (only?.includes('guards') && compare === undefined) {
+  command.error('error: the part guards needs a baseline; add --compare');
+}
+
+// A normal exit runs the handlers that stop child processes and remove temporary directories.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  process.on(signal, () => process.exit(1));
+}
+
+const prepareBaseline = (argument: string) => {
+  log(`preparing ${argument} …`);
+  try {
+    return baselineRevision(argument);
+  } catch (error) {
+    return command.error(`error: --compare: ${error instanceof Error ? error.message : error}`);
+  }
+};
+
+const current = currentRevision();
+const baseline = compare === undefined ? undefined : prepareBaseline(compare);
+const run: BenchRun = {
+  options,
+  current,
+  baseline,
+  revisions: baseline ? [current, baseline] : [current],
+  port: 40_000 + (process.pid % 9000),
+  table: new FigureTable(),
+  guardResults: [],
+};
+for (const name of only ?? PART_NAMES) await PARTS[name]?.(run);
+
+process.stdout.write(`${run.table.text()}\n`);
+if (run.guardResults.length > 0) process.stdout.write(`${formatGuards(run.guardResults)}\n`);
+if (run.guardResults.some(({ hasPassed }) => !hasPassed)) process.exitCode = 1;
+process.exit();

@@ -1,0 +1,39 @@
+/** The parts `centre` and `borders`, which measure a city of several districts. */
+import { centreCost } from '../city/centre-cost.ts';
+import { borderDelays } from '../city/joined-districts.ts';
+import { type BenchRun, log } from './run.ts';
+
+/** Each sample covers ten seconds. */
+const CENTRE_SAMPLES = 6;
+const BORDER_SEEDS = 6;
+
+/** Measures a control centre for 3,000 intersections, divided into 10, 30 and 100 districts. */
+export const benchCentre = async ({ current, table }: BenchRun): Promise<void> => {
+  for (const districts of [10, 30, 100]) {
+    const name = `control centre, ${districts} districts`;
+    log(`${name} …`);
+    const size = { districts, intersections: 3000, samples: CENTRE_SAMPLES };
+    const cost = await centreCost(current.dist, size);
+    table.add({ label: `${name}: CPU`, unit: '% of a core', limit: '100' }, cost.cpuPercent);
+    table.add({ label: `${name}: NATS server CPU`, unit: '% of a core' }, cost.serverCpuPercent);
+    table.add({ label: `${name}: memory`, unit: 'MB' }, cost.memoryMB);
+    table.add({ label: `${name}: event latency`, unit: 'ms' }, cost.delaysMs);
+  }
+};
+
+/** Measures the mean vehicle delay at a district border, with and without cross-border forecasts. */
+export const benchBorders = async ({ table }: BenchRun): Promise<void> => {
+  for (const perHour of [300, 800]) {
+    const label = `mean delay at a border, ${perHour} vehicles/h`;
+    const withoutForecasts: number[] = [];
+    const withForecasts: number[] = [];
+    for (let seed = 1; seed <= BORDER_SEEDS; seed += 1) {
+      const { untold, told } = await borderDelays({ seed, perHour });
+      log(`${label}, seed ${seed}: ${untold.toFixed(2)} s, with forecasts ${told.toFixed(2)} s`);
+      withoutForecasts.push(untold);
+      withForecasts.push(told);
+    }
+    table.add({ label: `${label}, without forecasts`, unit: 's' }, withoutForecasts);
+    table.add({ label: `${label}, with forecasts`, unit: 's' }, withForecasts);
+  }
+};

@@ -1,0 +1,43 @@
+/** The part `startup`: the start-up time and memory of one node, and the time of `greenwave up`. */
+import { mapSamples, type Samples } from '../figure-table.ts';
+import { startEtcd } from '../peers/etcd.ts';
+import { startRaftNode } from '../peers/hashicorp-raft.ts';
+import { startDistrict } from '../processes/district-start.ts';
+import type { Start } from '../processes/measured-cluster.ts';
+import { startNode } from '../processes/node-start.ts';
+import { type BenchRun, log, sampleAlternately, selectPeers } from './run.ts';
+
+/** Measures a single-node cluster from the start of its process to its first commit. */
+export const measureNodeStart = (run: BenchRun): Promise<Samples<Start>> => {
+  log('start-up of one node …');
+  const startPeer = { etcd: startEtcd, 'hashicorp/raft': startRaftNode };
+  const systems = [
+    ...run.revisions.map(({ name, cli }) => ({ name, start: () => startNode(cli) })),
+    ...selectPeers(run, 'etcd', 'hashicorp/raft').map((name) => ({ name, start: startPeer[name] })),
+  ];
+  return sampleAlternately(systems, run.options.loads, ({ start }) => start());
+};
+
+/** Measures `greenwave up` until all lamps are lit and a leader is elected, in milliseconds. */
+export const measureDistrictStart = (run: BenchRun): Promise<Samples<number>> => {
+  log('greenwave up …');
+  return sampleAlternately(run.revisions, run.options.loads, ({ cli }) => startDistrict(cli));
+};
+
+export const benchStartup = async (run: BenchRun): Promise<void> => {
+  const { table } = run;
+  const starts = await measureNodeStart(run);
+  table.addEach(
+    { label: 'one node, time to first commit', unit: 'ms' },
+    mapSamples(starts, ({ ms }) => ms),
+  );
+  table.addEach(
+    { label: 'one node, CPU time to first commit', unit: 'ms' },
+    mapSamples(starts, ({ cpuMs }) => cpuMs),
+  );
+  table.addEach(
+    { label: 'one node, resident memory at first commit', unit: 'MB' },
+    mapSamples(starts, ({ residentMB }) => residentMB),
+  );
+  table.addEach({ label: 'greenwave up to a leader', unit: 'ms' }, await measureDistrictStart(run));
+};
