@@ -11,7 +11,7 @@ import type { Stored } from '../machines/stored-state.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
 import { ConfigError, type Problem } from '../protocol/assert.ts';
-import { type decode, decodeBriefly, PROTOCOL_VERSION } from '../protocol/cluster/codec.ts';
+import { decode, PROTOCOL_VERSION } from '../protocol/cluster/codec.ts';
 import {
   ALL,
   type BusEvent,
@@ -359,7 +359,7 @@ const compose = (options: NodeOptions, machines: NodeMachines): GreenwaveNode =>
           transport: options.transport,
           clock,
           timestamp: () => Math.floor(wall() / 1000),
-          decode: options.decode ?? decodeBriefly,
+          decode: options.decode ?? decode,
           seal: options.seal,
           logEnd: () => {
             const replica = stateOf('replica')?.context as Replica | undefined;

@@ -5,7 +5,6 @@
  * Only entries of the primary's own term are committed by counting (Raft section 5.4.2).
  */
 
-import { entriesText } from '../../protocol/cluster/entries-text.ts';
 import {
   ALL,
   CHUNK_CHARS_MAX,
@@ -153,7 +152,6 @@ export const isDrained = (replica: Replica): boolean =>
 /** The entries that fit one message: limited in number and in characters, but at least one. */
 const batchAfter = (log: Log, index: number): Entry[] => {
   const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
-  if (entries.length < 2 || entriesText(entries).length <= CHUNK_CHARS_MAX) return entries;
   let chars = 0;
   const tooMany = entries.findIndex((entry, k) => {
     chars += JSON.stringify(entry).length;

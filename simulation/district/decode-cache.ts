@@ -11,7 +11,7 @@
  * program.
  */
 import { lruCache } from '../../machines/collections/lru-cache.ts';
-import { type Decoded, decodeBriefly } from '../../protocol/cluster/codec.ts';
+import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
 import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 
@@ -24,7 +24,7 @@ const commands = lruCache<Command>(COMMANDS_MAX);
 export const decodeOnce = (bytes: Uint8Array): Decoded => {
   const known = decoded.get(bytes);
   if (known) return known;
-  const fresh = withSharedEntries(decodeBriefly(bytes));
+  const fresh = withSharedEntries(decode(bytes));
   freeze(fresh);
   decoded.set(bytes, fresh);
   return fresh;

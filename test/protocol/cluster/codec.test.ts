@@ -144,6 +144,37 @@ describe('rejected are', () => {
   });
 });
 
+describe('limits on structure and size', () => {
+  const decodePayload = (payload: string) =>
+    decode(utf8.encode(JSON.stringify(envelope).replace('"payload":{}', `"payload":${payload}`)));
+  /** The envelope and the payload are the first two levels. */
+  const nestedTo = (levels: number) => `{"x":${'['.repeat(levels - 2)}${']'.repeat(levels - 2)}}`;
+
+  test('32 levels of nesting are accepted and 33 are rejected', () => {
+    expect(decodePayload(nestedTo(32))).toHaveProperty('message');
+    expect(decodePayload(nestedTo(33))).toMatchObject({ fault: 'too deep' });
+  });
+
+  test.each([
+    ['in the payload', '{"__proto__":{}}'],
+    ['inside an array', '{"x":[1,{"__proto__":null}]}'],
+    ['written with an escape', '{"\\u005f_proto__":{}}'],
+  ])('a `__proto__` key %s is rejected', (_, payload) => {
+    expect(decodePayload(payload)).toMatchObject({ fault: 'prototype' });
+  });
+
+  test('a replacement character is accepted if it is valid UTF-8', () => {
+    expect(decodePayload('{"for":"\ufffd"}')).toMatchObject({ message: { for: '\ufffd' } });
+  });
+
+  test('the error in a large message is not located', () => {
+    expect(decodePayload(`{"for":"${'x'.repeat(5_000)}"}`)).toMatchObject({
+      fault: 'payload',
+      refused: expect.stringMatching(/^malformed detector.alive: \d+ bytes, too large to locate/),
+    });
+  });
+});
+
 test('a payload cannot replace fields of the header', () => {
   const payload = { from: 'n9', type: 'election.vote', group: 'h', incarnation: 9, bytes: 1 };
   const decoded = decode(utf8.encode(JSON.stringify({ ...envelope, payload })));

@@ -8,9 +8,9 @@ import { type BenchRun, log } from './run.ts';
 export const benchAdmission = ({ table }: BenchRun): void => {
   log('message admission …');
   const costs = admissionCosts();
-  for (const { what, isRejected, hasKeys, values } of costs) {
+  for (const { what, isRejected, hasKeys, values, ratioMax } of costs) {
     const accepted = costs.find((cost) => !cost.isRejected && cost.hasKeys === hasKeys);
-    const limit = `${twoDigits(2 * spreadOf(accepted?.values ?? []).median)} (2 × accepted)`;
+    const limit = `${twoDigits(ratioMax * spreadOf(accepted?.values ?? []).median)} (${ratioMax} × accepted)`;
     const label = `datagram ${hasKeys ? 'with' : 'without'} keys, ${what}`;
     table.add({ label, unit: 'µs', limit: isRejected ? limit : undefined }, values);
   }
