@@ -3,4 +3,24 @@
  * (`rolldown.config.ts`), because loading TypeBox's 700 modules one by one would double the time of
  * `import 'greenwave'`.
  */
-export { Type } from 'typebox';
+import * as TypeBox from 'typebox';
+
+export { Check, Compile, Errors } from 'typebox/schema';
+export { Settings } from 'typebox/system';
+
+/** The builders in use. Listing them keeps the rest of TypeBox out of the bundle. */
+export const Type = {
+  Array: TypeBox.Array,
+  Boolean: TypeBox.Boolean,
+  Enum: TypeBox.Enum,
+  Integer: TypeBox.Integer,
+  Literal: TypeBox.Literal,
+  Number: TypeBox.Number,
+  Object: TypeBox.Object,
+  Optional: TypeBox.Optional,
+  String: TypeBox.String,
+  Tuple: TypeBox.Tuple,
+  Union: TypeBox.Union,
+  Unknown: TypeBox.Unknown,
+  Unsafe: TypeBox.Unsafe,
+};

@@ -4,7 +4,7 @@
  */
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
-import { schemaTest } from '../../protocol/schema-check.ts';
+import { schemaCheck } from '../../protocol/schema-check.ts';
 import { lruCache } from '../collections/lru-cache.ts';
 import { entriesAfter, LOG_END, lastIndexOf, logKey, replaceAfter, termAt } from './log.ts';
 import {
@@ -16,7 +16,7 @@ import {
   writeFrom,
 } from './replica-state.ts';
 
-const isState = schemaTest(stateSchema);
+const isState = schemaCheck(stateSchema).isValid;
 
 const unchanged = (next: Replica): Step => ({ next, emits: [] });
 

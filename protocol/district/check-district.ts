@@ -183,7 +183,10 @@ const reportEnds = (link: Link, known: KnownGroups, report: Report) => {
   }
 };
 
-/** Errors after which a value still has its type, so that it can be checked further. */
+/**
+ * Errors after which a value still has its type, so that it can be checked further. `maxItems` is
+ * not among them, because the end of an oversized array may not have been validated.
+ */
 const MILD = new Set([
   'boolean',
   'additionalProperties',
@@ -195,7 +198,6 @@ const MILD = new Set([
   'minLength',
   'maxLength',
   'minItems',
-  'maxItems',
 ]);
 
 /** A file has no more errors of form than this that are worth to be told. */

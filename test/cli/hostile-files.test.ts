@@ -2,10 +2,19 @@
  * Malicious district files and journals are rejected with the place of each problem, and cannot
  * change prototypes.
  */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
@@ -81,6 +90,27 @@ test.each(['__proto__', 'constructor', 'prototype'])(
     expect({}).not.toHaveProperty('polluted');
   },
 );
+
+test.each([
+  [
+    'invalid items',
+    () => Array(3_000_000).fill(0),
+    { path: ['links', 0], message: 'must be object' },
+  ],
+  [
+    'valid items followed by an invalid one',
+    () => [...Array(20_000).fill({ from: 'x1', to: 'x2', lengthM: 100, speedMps: 10 }), null],
+    { path: ['links'], message: 'must not have more than 10000 items' },
+  ],
+])('an oversized array of %s is rejected within seconds of CPU time', (_, createLinks, cause) => {
+  const valid = JSON.parse(readFileSync(district({}), 'utf8'));
+  const value = { ...valid, links: createLinks() };
+  const before = process.cpuUsage();
+  const result = checkDistrict(value);
+  expect(process.cpuUsage(before).user / 1000).toBeLessThan(3_000);
+  const problems = 'problems' in result ? result.problems : [];
+  expect(problems[0]).toEqual(cause);
+});
 
 test('a path that is no file, and a file that is far too long, are rejected for that reason', () => {
   expect(refusal(join(folder, 'none.json'))).toMatch(/^there is no file .*none\.json$/);

@@ -1,14 +1,16 @@
-/** Values get the same results and the same messages as from TypeBox, which makes the schemas. */
-import { type TSchema, Type } from 'typebox';
-import { Compile } from 'typebox/compile';
-import { expect, test } from 'vitest';
+/** Validation with TypeBox: lazy compilation, the interpreter for browsers, and bounded errors. */
+import { Settings } from 'typebox/system';
+import { describe, expect, test } from 'vitest';
 import { fromDriverSchema, fromNodeSchema } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { headerSchema } from '../../protocol/cluster/codec.ts';
 import { messages } from '../../protocol/cluster/event.ts';
 import { stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { districtSchema } from '../../protocol/district/district.ts';
 import { journalSchema } from '../../protocol/journal/journal.ts';
+import { recordOf, type TSchema, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
+import { truncateInvalid } from '../../protocol/schema-truncation.ts';
+import { Check } from '../../protocol/typebox.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { example, mutated } from './fuzz-values.ts';
 
@@ -24,24 +26,55 @@ const schemas: Record<string, TSchema> = {
   ...Object.fromEntries(Object.entries(messages).map(([type, { payload }]) => [type, payload])),
 };
 
-test.each(Object.entries(schemas))('%s: TypeBox says the same', (_name, schema) => {
-  const [ours, theirs] = [schemaCheck(schema), Compile(schema)];
-  const random = seeded(7);
-  for (let k = 0; k < VALUES; k++) {
-    let value = example(random, schema);
-    for (let spoiled = k % 3; spoiled > 0; spoiled--) value = mutated(random, value);
-    const isValid = theirs.Check(value);
-    expect(ours.isValid(value)).toBe(isValid);
-    const errors = theirs.Errors(value).map(({ keyword, instancePath, message }) => {
-      return { keyword, instancePath, message };
-    });
-    expect(ours.errors(value)).toMatchObject(errors);
-    expect(errors.length === 0).toBe(isValid);
-  }
+test.each(Object.entries(schemas))(
+  '%s: the compiled validator, the interpreter for browsers and the error list agree',
+  (_name, schema) => {
+    const check = schemaCheck(schema);
+    const random = seeded(7);
+    for (let k = 0; k < VALUES; k++) {
+      let value = example(random, schema);
+      for (let mutations = k % 3; mutations > 0; mutations--) value = mutated(random, value);
+      const isValid = check.isValid(value);
+      expect(Check(schema, value)).toBe(isValid);
+      expect(check.errors(value, 1).length === 0).toBe(isValid);
+    }
+  },
+);
+
+test('a schema is compiled on first use', () => {
+  const check = schemaCheck(Type.String({ pattern: '(' }));
+  expect(() => check.isValid('')).toThrow(SyntaxError);
 });
 
-test('a schema with a keyword that nobody would check is refused', () => {
-  const even = Type.Object({ a: Type.Array(Type.Integer({ multipleOf: 2 })) });
-  expect(() => schemaCheck(even)).toThrow('the keyword multipleOf of a schema cannot be checked');
-  expect(() => schemaCheck(Type.Null())).toThrow('the type null of a schema cannot be checked');
+test('the error limit applies to one call only', () => {
+  const check = schemaCheck(Type.Array(Type.String()));
+  const numbers = Array(50).fill(0);
+  const { maxErrors } = Settings.Get();
+  expect(check.errors(numbers, 20)).toHaveLength(20);
+  expect(Settings.Get().maxErrors).toBe(maxErrors);
+  expect(check.errors(numbers)).toHaveLength(8);
+});
+
+describe('truncation', () => {
+  const number = Type.Number();
+  const list = Type.Array(number, { maxItems: 2 });
+  const closed = Type.Object({ list }, { additionalProperties: false });
+
+  test.each([
+    ['an array', list, [1, 2, 3, 4], [1, 2, 3]],
+    ['a tuple', Type.Tuple([number]), [1, 2, 3], [1, 2]],
+    ['a nested array', Type.Array(closed), [{ list: [1, 2, 3, 4] }], [{ list: [1, 2, 3] }]],
+    ['unknown keys', closed, { a: 1, b: 2, list: [] }, { a: 1, list: [] }],
+    ['an array without a limit', Type.Array(number), [1, 'a', 'b'], [1, 'a']],
+    ['a record', recordOf(number), { a: 1, b: '', c: '' }, { a: 1, b: '' }],
+  ])('shortens %s, and the value stays invalid', (_, schema: TSchema, value, expected) => {
+    expect(truncateInvalid(value, schema, 1)).toEqual(expected);
+    expect(schemaCheck(schema).isValid(expected)).toBe(false);
+  });
+
+  test('keeps a valid value', () => {
+    const value = { list: [1, 2, 3], a: 1, b: 2 };
+    const schema: TSchema = Type.Object({ list: Type.Array(number) });
+    expect(truncateInvalid(value, schema, 1)).toEqual(value);
+  });
 });

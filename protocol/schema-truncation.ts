@@ -1,0 +1,72 @@
+/**
+ * Shortens large invalid arrays and objects before TypeBox lists their errors. TypeBox visits every
+ * element even after it has reached its error limit, so an invalid file with millions of elements
+ * would take many seconds and gigabytes to reject.
+ */
+import { Check } from './typebox.ts';
+
+/** The JSON Schema keywords that limit the size of a value or describe its children. */
+interface Shape {
+  readonly items?: Shape | Shape[];
+  readonly maxItems?: number;
+  readonly properties?: Readonly<Record<string, Shape>>;
+  readonly patternProperties?: Readonly<Record<string, Shape>>;
+  readonly additionalProperties?: unknown;
+}
+
+/**
+ * Returns a copy in which each array and object ends after `errorsMax` children that are invalid or
+ * beyond its size limit. An invalid value therefore stays invalid. Unions are left unchanged.
+ */
+export const truncateInvalid = (value: unknown, schema: Shape, errorsMax: number): unknown => {
+  if (value === null || typeof value !== 'object') return value;
+  if (Array.isArray(value)) return truncateArray(value, schema, errorsMax);
+  return schema.patternProperties
+    ? truncateRecord(value, schema.patternProperties, errorsMax)
+    : truncateObject(value, schema, errorsMax);
+};
+
+const truncateArray = (array: unknown[], { items, maxItems }: Shape, errorsMax: number) => {
+  if (items === undefined) return array;
+  if (Array.isArray(items)) return array.slice(0, items.length + errorsMax);
+  const kept =
+    maxItems === undefined
+      ? takeUntilErrors(array, errorsMax, (item) => Check(items, item))
+      : array.slice(0, maxItems + errorsMax);
+  return kept.map((item) => truncateInvalid(item, items, errorsMax));
+};
+
+/** A record (`recordOf`) has one pattern, whose schema applies to all values. */
+const truncateRecord = (
+  record: object,
+  patternProperties: Readonly<Record<string, Shape>>,
+  errorsMax: number,
+) => {
+  const [valueSchema = {}] = Object.values(patternProperties);
+  const kept = takeUntilErrors(Object.entries(record), errorsMax, ([key, child]) =>
+    Check({ patternProperties }, { [key]: child }),
+  );
+  return Object.fromEntries(
+    kept.map(([key, child]) => [key, truncateInvalid(child, valueSchema, errorsMax)]),
+  );
+};
+
+const truncateObject = (object: object, schema: Shape, errorsMax: number) => {
+  const { properties = {}, additionalProperties } = schema;
+  const entries = Object.entries(object);
+  const declared = entries
+    .filter(([key]) => Object.hasOwn(properties, key))
+    .map(([key, child]) => [key, truncateInvalid(child, properties[key] ?? {}, errorsMax)]);
+  const undeclared = entries.filter(([key]) => !Object.hasOwn(properties, key));
+  const kept = additionalProperties === false ? undeclared.slice(0, errorsMax) : undeclared;
+  return Object.fromEntries([...declared, ...kept]);
+};
+
+const takeUntilErrors = <T>(children: T[], errorsMax: number, isValid: (child: T) => boolean) => {
+  let errors = 0;
+  for (const [index, child] of children.entries()) {
+    if (!isValid(child)) errors += 1;
+    if (errors === errorsMax) return children.slice(0, index + 1);
+  }
+  return children;
+};
