@@ -8,12 +8,9 @@
  * or accepted.
  */
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import type { SharedKeys } from './keyring.ts';
 import { HANDSHAKE_MS_MAX } from './limits.ts';
-
-/** Loaded with the first key: a node without keys saves its time and memory. */
-const tls = () => process.getBuiltinModule('node:tls');
 
 const suite = {
   minVersion: 'TLSv1.3',
@@ -26,7 +23,7 @@ const suite = {
  * key too.
  */
 export const wrapInTls = (socket: Socket, keys: SharedKeys): TLSSocket =>
-  tls().connect({
+  connect({
     ...suite,
     socket,
     pskCallback: () => keys.current,
@@ -51,7 +48,7 @@ export const createTcpServer = (
 ): Server =>
   keys === undefined
     ? createPlainServer(options, joined)
-    : tls().createServer(
+    : createTlsServer(
         {
           ...suite,
           ...options,

@@ -8,7 +8,7 @@
  * happen within a millisecond. The causes make a journal a quarter larger.
  */
 import type { Heard } from '../../protocol/cluster/event.ts';
-import { messageId } from '../../protocol/journal/told-facts.ts';
+import { messageId } from '../../protocol/journal/journal.ts';
 
 type OnBus = { readonly type: string };
 

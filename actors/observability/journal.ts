@@ -13,7 +13,7 @@ import {
   withoutState,
 } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { messageId, UNTOLD } from '../../protocol/journal/told-facts.ts';
+import { messageId, UNTOLD } from '../../protocol/journal/journal.ts';
 import type { Trace } from '../bus/causality.ts';
 
 export interface JournalOptions {

@@ -1,7 +1,11 @@
 /** Applies and checks orders (`protocol/cluster/orders.ts`). Pure helpers for `apply-command.ts`. */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { orderedLamps } from '../../protocol/cluster/ordered-lamps.ts';
-import { ORDERS_MAX, type Order, type OrderKind } from '../../protocol/cluster/orders.ts';
+import {
+  ORDERS_MAX,
+  type Order,
+  type OrderKind,
+  orderedLamps,
+} from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 type Give = Extract<Command, { kind: 'order.give' }>;

@@ -14,8 +14,8 @@
  * would go on with its greens.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { orderedLamps } from '../../protocol/cluster/ordered-lamps.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';

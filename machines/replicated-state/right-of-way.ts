@@ -40,7 +40,7 @@
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { orderedLamps } from '../../protocol/cluster/ordered-lamps.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 
 import type {
   Entered,

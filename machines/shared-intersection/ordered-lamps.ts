@@ -7,7 +7,7 @@
  * rest is over.
  */
 import type { Flash } from '../../protocol/cluster/event.ts';
-import { orderedLamps } from '../../protocol/cluster/ordered-lamps.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 
 import { restOrderAt } from '../replicated-state/rest.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';

@@ -38,8 +38,8 @@
 import { and, assign, emit, enqueueActions, setup } from 'xstate';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
-import { orderedLamps } from '../../protocol/cluster/ordered-lamps.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared, litBy } from '../../protocol/district/queries.ts';

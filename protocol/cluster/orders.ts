@@ -85,3 +85,11 @@ export const orderSchema = Type.Object(
   },
 );
 export type Order = Static<typeof orderSchema>;
+
+/** Returns the aspect that an operator order imposes on all lamps of an intersection, if any. */
+export const orderedLamps = (
+  orders: readonly Pick<Order, 'order'>[],
+): 'amber' | 'dark' | undefined => {
+  const ordered = orders.find(({ order }) => order === 'flash' || order === 'dark');
+  return ordered && (ordered.order === 'flash' ? 'amber' : 'dark');
+};

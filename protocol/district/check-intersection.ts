@@ -1,7 +1,6 @@
 /**
- * Checks intersections and plans for everything that a schema cannot express. Machines use it too,
- * for what comes in messages. It is apart from the check of files, so that whoever runs a city
- * without files, such as the page, does not load that.
+ * Validates the rules for intersections and plans that a schema cannot express. The same rules apply
+ * to district files (`check-district.ts`) and to what machines receive in messages.
  */
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Stage } from './district.ts';

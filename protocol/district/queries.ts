@@ -1,8 +1,4 @@
-/**
- * Simple questions about a district: which nodes serve an intersection, which groups a stage
- * lights, which plan is due. They are separate from the schemas, so that code that only needs these
- * answers, such as the page, does not load the schemas.
- */
+/** Queries on a district, such as which nodes serve an intersection and which groups a stage lights. */
 import type { Intersection, Stage } from './district.ts';
 
 /** The nodes that serve an intersection, sorted by id. */

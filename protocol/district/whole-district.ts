@@ -1,6 +1,6 @@
 /**
- * Fills in the defaults of a district file. It is apart from the check of files, which the page does
- * not load.
+ * The district as the rest of the code uses it, with all defaults filled in. `district.ts` describes
+ * the file as users write it. Generated districts get their defaults here too, without validation.
  */
 import type { Border, DistrictFile, Intersection, Link } from './district.ts';
 import { isNumbered, type Numbered, plainIntersection, plainPlan } from './numbers.ts';

@@ -7,8 +7,25 @@ import { type AlarmChange, alarmFields } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
 import { type Fact, facts } from '../cluster/event.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
-import { UNTOLD } from './told-facts.ts';
 import { type RoadsTold, roadsFields, type TrafficTold, trafficFields } from './traffic-lines.ts';
+
+/** Identifies a message among all messages of its sender. */
+export const messageId = (incarnation: number, counter: number): string =>
+  `${incarnation}.${counter}`;
+
+/** Local events without a `fact` line: they have another kind of line, or are of no use to readers. */
+export const UNTOLD: ReadonlySet<string> = new Set([
+  'wire.said',
+  'wire.repeated',
+  'wire.refused',
+  'storage.written',
+  'clock.due',
+  'membership.sighted',
+  'lamps.shown',
+  'sensors.read',
+  'arrivals.expected',
+  'replica.appended',
+]);
 
 const common = {
   t: Type.Number({

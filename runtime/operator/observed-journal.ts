@@ -7,7 +7,7 @@ import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
 import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
 import { facts, messages, withoutState } from '../../protocol/cluster/event.ts';
 import type { JournalLine, Seen } from '../../protocol/journal/journal.ts';
-import { messageId, UNTOLD } from '../../protocol/journal/told-facts.ts';
+import { messageId, UNTOLD } from '../../protocol/journal/journal.ts';
 
 /** Heartbeats from which φ is computed. */
 const ARRIVALS_MAX = 60;

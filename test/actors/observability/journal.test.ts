@@ -8,8 +8,7 @@ import { Trace } from '../../../actors/bus/causality.ts';
 import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import { type Fact, facts } from '../../../protocol/cluster/event.ts';
-import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
-import { UNTOLD } from '../../../protocol/journal/told-facts.ts';
+import { type JournalLine, journalSchema, UNTOLD } from '../../../protocol/journal/journal.ts';
 import { Town } from '../town.ts';
 
 const line = Compile(journalSchema);
