@@ -28,7 +28,7 @@ import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
-import { assertOperator, assertOperator, type KeyOptions, keyringOf, keyringOf } from '../keys/keyring.ts';
+import { assertOperator, keyringOf } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import { newIncarnation, newStoreId } from '../store/level-store.ts';
 import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
