@@ -3,24 +3,23 @@
  * there are cores. It fails when a model is violated, when it is not exhausted, or when a condition
  * that must occur never did, because then the model proves nothing.
  */
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
+
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
+import { printer } from '../../runtime/io/process-io.ts';
+import { runWorkers } from '../../runtime/io/worker-processes.ts';
+import { processClock } from '../../runtime/process-clock.ts';
 import type { Model } from '../../simulation/model-checker/model.ts';
 import { models } from '../../simulation/model-checker/models/all-models.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
-import { jobsOption, wholeNumber } from '../options/options.ts';
 import {
   isVerified,
   type ModelResult,
-  progressText,
-  resultText,
   runModel,
   type SearchProgress,
-  titleText,
-} from '../verify/check-model.ts';
+} from '../../simulation/model-checker/run-model.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import { jobsOption, wholeNumber } from '../options/options.ts';
+import { progressText, resultText, titleText, totalText } from '../output/model-text.ts';
 
 const STATES_MAX = 1_000_000_000;
 
@@ -92,7 +91,8 @@ const check = async (chosen: readonly Model[], options: Options): Promise<boolea
     if (line.kind === 'model') results.push(line);
   };
   const isAlone = options.jobs === 1 || chosen.length === 1;
-  if (isAlone) for (const model of chosen) tell(runModel(model, options, tell));
+  const search = { ...options, clock: processClock };
+  if (isAlone) for (const model of chosen) tell(runModel(model, search, tell));
   else await inProcesses(chosen, options, tell);
   const unfinished = chosen.filter(({ name }) => !results.some((result) => result.name === name));
   const failed = [...results.filter((result) => !isVerified(result)), ...unfinished];
@@ -105,42 +105,20 @@ const check = async (chosen: readonly Model[], options: Options): Promise<boolea
   return failed.length === 0;
 };
 
-const totalText = ({
-  models: count,
-  states,
-  failed,
-}: {
-  models: number;
-  states: number;
-  failed: string[];
-}) =>
-  failed.length === 0
-    ? pc.green(`${count} models hold, in ${states.toLocaleString('en')} states`)
-    : pc.red(`of ${count} models ${failed.length} failed: ${failed.join(', ')}`);
-
 type Report = (line: SearchProgress | ModelResult) => void;
 
-const inProcesses = async (chosen: readonly Model[], options: Options, tell: Report) => {
-  const waiting = [...chosen];
-  const work = async () => {
-    for (let model = waiting.shift(); model; model = waiting.shift()) {
-      await runProcess(model, options, tell);
-    }
+/** Searches each model in its own process. */
+const inProcesses = (
+  chosen: readonly Model[],
+  { statesMax, jobs }: Options,
+  report: Report,
+): Promise<void> => {
+  const limit = statesMax === undefined ? [] : ['--states-max', `${statesMax}`];
+  const commands = chosen.map(({ name }) => ['check', name, ...limit, '--jobs', '1', '--json']);
+  const onLine = (parsed: unknown) => {
+    const line = parsed as SearchProgress | ModelResult | { kind: 'summary' };
+    // The last line of a child process summarises only its own model.
+    if (line.kind !== 'summary') report(line);
   };
-  await Promise.all(Array.from({ length: options.jobs }, work));
-};
-
-const runProcess = async ({ name }: Model, { statesMax }: Options, tell: Report) => {
-  const most = statesMax === undefined ? [] : ['--states-max', `${statesMax}`];
-  const child = startGreenwave(['check', name, ...most, '--jobs', '1', '--json'], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const ended = once(child, 'close');
-  if (!child.stdout) return;
-  for await (const text of createInterface({ input: child.stdout })) {
-    const line = JSON.parse(text) as SearchProgress | ModelResult | { kind: 'summary' };
-    // The last line of the child process summarizes its own model only.
-    if (line.kind !== 'summary') tell(line);
-  }
-  await ended;
+  return runWorkers(commands, { jobs, onLine });
 };

@@ -4,7 +4,6 @@
  * file.
  */
 
-import Table from 'cli-table3';
 import { Argument, InvalidArgumentError } from 'commander';
 import pc from 'picocolors';
 import { realClock } from '../../actors/bus/clock.ts';
@@ -12,7 +11,7 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
-import { type Findings, tryNode } from '../../simulation/conformance/trial.ts';
+import { tryNode } from '../../simulation/conformance/trial.ts';
 import type { Verdict } from '../../simulation/conformance/verdicts.ts';
 import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
@@ -26,6 +25,7 @@ import {
   seconds,
   wholeNumber,
 } from '../options/options.ts';
+import { findingsText, missingNodeText } from '../output/conformance-text.ts';
 
 /** The first port to try for the played members, counted from the district's own. */
 const PORTS_ABOVE = 100;
@@ -98,45 +98,10 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
       ...(leave && { leaveMs: wait * 1000 }),
       tell: (what) => process.stderr.write(`${pc.dim(what)}\n`),
     });
-    if (findings.node === null) throw new OperatorError(absence(findings, target));
-    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : text(findings));
+    if (findings.node === null) throw new OperatorError(missingNodeText(findings, target));
+    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : findingsText(findings));
     if (findings.verdicts.some(isWrong)) process.exitCode = 1;
   });
 
 const isWrong = ({ verdict }: Verdict): boolean =>
   verdict === 'failed' || verdict === 'not reached';
-
-const absence = ({ ended, others }: Findings, { host, port }: Address): string => {
-  const heard = others.length > 0 ? `; heard: ${others.join(', ')}` : '; nobody else was heard';
-  return `${host}:${port}: ${ended}${heard}. Does it run under this district file, on this interface?`;
-};
-
-const colours = {
-  passed: pc.green,
-  failed: pc.red,
-  'not reached': pc.yellow,
-  'not asked': pc.dim,
-} as const;
-
-const text = ({ node, verdicts, ended, pauseMs }: Findings): string => {
-  const table = new Table({
-    head: ['', 'protocol.md', 'sentence', 'tried'],
-    colWidths: [13, 24, 74, 7],
-    wordWrap: true,
-    style: { head: [], border: [] },
-  });
-  for (const { verdict, place, sentence, times, detail } of verdicts) {
-    const more = detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
-    table.push([colours[verdict](verdict), place, `${sentence}${more}`, times]);
-  }
-  const count = (of: Verdict['verdict']) => verdicts.filter(({ verdict }) => verdict === of).length;
-  const sum = (['passed', 'failed', 'not reached', 'not asked'] as const)
-    .map((of) => `${count(of)} ${of}`)
-    .join(', ');
-  const end = ended === undefined ? '' : `. It ended early: ${ended}`;
-  const busy =
-    pauseMs === undefined
-      ? ''
-      : `\nBeats were up to ${pauseMs} ms apart, as on a busy host: what failed may be due to that.`;
-  return `${table}\n${node}: ${sum}${end}${busy}\n`;
-};

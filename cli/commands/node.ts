@@ -1,10 +1,8 @@
 /** `greenwave node`: runs one node of a district in a process of its own. */
-import type { ChildProcess } from 'node:child_process';
+
 import pc from 'picocolors';
 import type { GreenwaveNode } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
-import { cabinetSocket, isAnswered } from '../../cabinet/address.ts';
-import { processAt } from '../../cabinet/kept-socket.ts';
 import {
   eventLogFolder,
   recordNode,
@@ -25,10 +23,11 @@ import {
   livePrinter,
   openLog,
 } from '../../runtime/io/live-output.ts';
-import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
+import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { isReleased } from '../../runtime/io/supervised.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
+import { findOrStartLampDriver } from '../../runtime/lamp-driver-process.ts';
 import { runNode } from '../../runtime/run-node.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
@@ -43,13 +42,7 @@ import {
   ttlOption,
   wholeNumber,
 } from '../options/options.ts';
-import { textOf, timeOfDay } from '../output/journal-text.ts';
-
-/**
- * A lamp driver that a node started runs this much longer than the node, so that it can end every
- * green with its amber. In seconds.
- */
-const LINGER_S = 60;
+import { plainPrinter } from '../output/node-printer.ts';
 
 /** How long a node that crashed waits for its output at most. In milliseconds. */
 const CRASH_OUTPUT_MS_MAX = 200;
@@ -153,7 +146,15 @@ const runUntilStopped = async (
   });
   // A signal that came during the start would leave a lamp driver behind.
   onStopSignal(() => resolve(0));
-  const lamps = await lampDriver({ file, district, intersection }, options, say);
+  const lamps = await findOrStartLampDriver({
+    file,
+    district,
+    intersection,
+    socket: options.lamps,
+    driverArguments: [...keyFileArguments(options), ...eventLogArguments(options)],
+    sharesJournal: options.json === true,
+    onStart: () => say(pc.dim(`starts a lamp driver for ${intersection.id}`)),
+  });
   hasStartedDriver = lamps.child !== undefined;
   const shown = ({ type: _, ...line }: LampsShowing) =>
     journal({ ...line, node: id, kind: 'lamps' });
@@ -208,65 +209,3 @@ const runUntilStopped = async (
 
 const eventLogArguments = ({ eventLog }: Options): string[] =>
   eventLog === undefined ? [] : ['--event-log', eventLog];
-
-interface LampDriver {
-  readonly path: string;
-  /** The driver process, if this process started it. */
-  readonly child?: ChildProcess;
-  /**
-   * The driver was started by somebody else, so no journal contains its lamps unless this node adds
-   * them.
-   */
-  readonly isForeign: boolean;
-}
-
-const lampDriver = async (
-  { file, district, intersection }: Omit<NodeToRun, 'id'>,
-  options: Options,
-  say: (line: string) => void,
-): Promise<LampDriver> => {
-  const path = cabinetSocket(district, intersection.id);
-  if (options.lamps === 'own') return { path, isForeign: true };
-  if (options.lamps !== undefined) return { path: options.lamps, isForeign: false };
-  // A driver that is ending is of no use any more. The next one waits for it.
-  const isThere = (await isAnswered(path)) && !(await processAt(path))?.isEnding;
-  if (isThere) return { path, isForeign: true };
-  const json = options.json ? ['--json'] : [];
-  say(pc.dim(`starts a lamp driver for ${intersection.id}`));
-  const child = startGreenwave(
-    [
-      'lamps',
-      file,
-      intersection.id,
-      '--linger',
-      `${LINGER_S}`,
-      ...keyFileArguments(options),
-      ...eventLogArguments(options),
-      ...json,
-    ],
-    {
-      // The driver must outlive its node, so it is not part of the node's process group.
-      detached: true,
-      stdio: ['ignore', options.json ? 'inherit' : 'ignore', 'inherit'],
-    },
-  );
-  child.unref();
-  return { path, child, isForeign: false };
-};
-
-/**
- * `isStarting`: this command has just started the lamp driver, so a lost connection at the start is
- * normal and not printed.
- */
-const plainPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
-  let isFirst = true;
-  return (line: JournalLine) => {
-    if (line.kind === 'fact' && line.event.type.startsWith('lamps.')) {
-      const isNoLoss = isFirst && isStarting() && line.event.type === 'lamps.lost';
-      isFirst = false;
-      if (isNoLoss) return;
-    }
-    const text = textOf(line);
-    if (text !== undefined) print(`${pc.dim(timeOfDay(line.t))} ${pc.bold(line.node)} ${text}`);
-  };
-};

@@ -3,22 +3,17 @@
  * seeds in as many processes as there are cores. After a failure it prints the command that replays
  * it.
  */
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
+
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { simulateCity } from '../../integrations/nats/scenarios/simulate-city.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { jsonPrinter, printer, rerunWith, startGreenwave } from '../../runtime/io/process-io.ts';
-import type { Sharers } from '../../simulation/district/shared-town.ts';
-import { type FaultLevel, faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
-import {
-  faultsOf,
-  type Outcome,
-  type SimulateOptions,
-  simulate,
-} from '../../simulation/scenarios/run-seed.ts';
-import { shrink } from '../../simulation/scenarios/shrink.ts';
+import { jsonPrinter, printer, rerunWith } from '../../runtime/io/process-io.ts';
+import { runWorkers } from '../../runtime/io/worker-processes.ts';
+import { faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
+import { faultsOf, type Outcome, simulate } from '../../simulation/scenarios/run-seed.ts';
+import { totalOf } from '../../simulation/scenarios/run-totals.ts';
+import { shrinkSchedule } from '../../simulation/scenarios/shrink-schedule.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   jobsOption,
@@ -29,42 +24,27 @@ import {
   sharerCount,
   wholeNumber,
 } from '../options/options.ts';
+import {
+  durationMsOf,
+  replayCommand,
+  runOptionsOf,
+  type SimulateArguments,
+  workerArguments,
+} from '../options/simulate-arguments.ts';
 import { progress } from '../output/progress.ts';
-import { runCity } from '../verify/simulate-city.ts';
+import { cityTotalsText, hoursText, totalsText } from '../output/simulation-text.ts';
 
 const NODES_MAX = 1000;
 const DISTRICTS_MAX = 1000;
 const HOURS_MAX = 24 * 365;
 /** Seeds that one process runs, because starting a process costs as much as a short run. */
 const SEEDS_A_PROCESS = 4;
-/** The most runs in a search for a shorter schedule. */
-const SHRINK_RUNS_MAX = 300;
 /**
  * A city creates much short-lived garbage: these flags give it more room, and no threads to collect
  * it. Node.js reads them only at its start, so the command starts itself once more with them.
  * Rejected: `NODE_OPTIONS`, which users would have to know of.
  */
 export const CITY_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
-
-interface Options {
-  readonly seed: number;
-  readonly seeds?: readonly number[];
-  readonly nodes: number;
-  readonly district?: string;
-  readonly minutes?: number;
-  readonly hours?: number;
-  readonly faults: FaultLevel;
-  readonly apart?: true;
-  readonly orders?: true;
-  readonly city?: number;
-  readonly shared?: true;
-  readonly sharers?: Sharers;
-  readonly only?: readonly number[];
-  readonly jobs: number;
-  readonly shrink?: true;
-  readonly reference?: true;
-  readonly json?: true;
-}
 
 export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulate')
   .option(
@@ -123,7 +103,7 @@ no violation; settled 0.1 s after the last fault or sooner`,
     ],
     exits: { 0: 'no rule was broken', 1: 'a rule was broken, or a process failed' },
   })
-  .action(async (options: Options) => {
+  .action(async (options: SimulateArguments) => {
     if (options.minutes !== undefined && options.hours !== undefined) {
       throw new OperatorError('give --minutes or --hours, not both');
     }
@@ -135,108 +115,66 @@ no violation; settled 0.1 s after the last fault or sooner`,
     process.exitCode = code ?? ((await run(options)) ? 0 : 1);
   });
 
-const run = (options: Options): Promise<boolean> => {
-  if (options.city !== undefined) {
-    return runCity({
-      seed: options.seed,
-      nodes: options.nodes,
-      faults: options.faults,
-      durationMs: durationMsOf(options),
-      districts: options.city,
-      reference: options.reference === true,
-      isJson: options.json === true,
-      print: printer(),
-      tell: progress(),
-    });
-  }
+const run = (options: SimulateArguments): Promise<boolean> => {
+  if (options.city !== undefined) return runCity(options.city, options);
   return options.seeds ? runMany(options.seeds, options) : runOne(options.seed, options);
 };
 
-const durationMsOf = ({ minutes = 10, hours }: Options): number =>
-  Math.round((hours === undefined ? minutes * 60 : hours * 3600) * 1000);
-
-const plan = (seed: number, options: Options): SimulateOptions => ({
-  seed,
-  nodes: options.nodes,
-  ...(options.district !== undefined && { district: readDistrict(options.district) }),
-  durationMs: durationMsOf(options),
-  faults: options.faults,
-  ...(options.apart && { apart: true }),
-  ...(options.orders && { orders: true }),
-  ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
-  ...(options.only && { only: options.only }),
-  ...(options.reference && { reference: true }),
-});
-
-/** The arguments that determine a run, as they are typed. */
-const lengthArgs = ({ minutes, hours }: Options) =>
-  hours === undefined ? ['--minutes', `${minutes ?? 10}`] : ['--hours', `${hours}`];
-
-const placeArgs = ({ district, nodes }: Options) =>
-  district === undefined ? ['--nodes', `${nodes}`] : ['--district', district];
-
-const kindArgs = ({ shared, sharers, apart, orders, reference }: Options) => [
-  ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
-  ...(apart ? ['--apart'] : []),
-  ...(orders ? ['--orders'] : []),
-  ...(reference ? ['--reference'] : []),
-];
-
-const commandOf = (seed: number, options: Options, only = options.only): string =>
-  [
-    `greenwave simulate --seed ${seed}`,
-    ...placeArgs(options),
-    ...lengthArgs(options),
-    ['--faults', options.faults, ...kindArgs(options)].join(' '),
-    ...(only ? [`--only ${only.join(',') || "''"}`] : []),
-  ].join(' ');
+const runCity = async (districts: number, options: SimulateArguments): Promise<boolean> => {
+  const report = progress();
+  const totals = await simulateCity({
+    seed: options.seed,
+    nodes: options.nodes,
+    faults: options.faults,
+    durationMs: durationMsOf(options),
+    districts,
+    reference: options.reference === true,
+    onProgress: (k, nowMs, untilMs) =>
+      report(() => `district ${k + 1} of ${districts}: ${Math.round((100 * nowMs) / untilMs)} %`),
+  });
+  printer()(options.json ? JSON.stringify({ kind: 'city', ...totals }) : cityTotalsText(totals));
+  return totals.problems.length === 0;
+};
 
 const log = (text: string) => process.stderr.write(`${text}\n`);
 
-const printViolations = ({ seed, violations }: Outcome, options: Options): void => {
+const printViolations = ({ seed, violations }: Outcome, options: SimulateArguments): void => {
   for (const { invariant, t, node, message } of violations) {
     log(`${pc.red('violated')} ${pc.bold(invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`);
     log(`  ${message}`);
   }
-  if (violations.length > 0) log(`  again: ${commandOf(seed, options)}`);
+  if (violations.length > 0) log(`  again: ${replayCommand(seed, options)}`);
 };
 
-const runOne = async (seed: number, options: Options): Promise<boolean> => {
+const runOne = async (seed: number, options: SimulateArguments): Promise<boolean> => {
   const startedMs = performance.now();
   const tell = progress();
   const outcome = await simulate({
-    ...plan(seed, options),
+    ...runOptionsOf(seed, options),
     ...(options.json && { journal: jsonPrinter() }),
-    progress: (nowMs, untilMs) => tell(() => `seed ${seed}: ${hours(nowMs)} of ${hours(untilMs)}`),
+    progress: (nowMs, untilMs) =>
+      tell(() => `seed ${seed}: ${hoursText(nowMs)} of ${hoursText(untilMs)}`),
   });
   const total = totalOf([outcome], performance.now() - startedMs);
-  printer()(options.json ? JSON.stringify({ ...total, seed }) : textOf(total));
+  printer()(options.json ? JSON.stringify({ ...total, seed }) : totalsText(total));
   printViolations(outcome, options);
-  if (options.shrink && outcome.violations[0]) await shrinkSchedule(outcome, options);
+  if (options.shrink && outcome.violations[0]) await printShrunkSchedule(outcome, options);
   return outcome.violations.length === 0;
 };
 
-/** Looks for a shorter schedule that violates the same invariant. */
-const shrinkSchedule = async ({ seed, violations }: Outcome, options: Options): Promise<void> => {
-  const { only, ...base } = plan(seed, options);
-  const tell = progress();
-  const places = await shrink({
-    places: only ?? faultsOf(base).map((_, place) => place),
-    runsMax: SHRINK_RUNS_MAX,
-    fails: async (tried) => {
-      tell(() => `shrinking: trying ${tried.length} faults`);
-      const outcome = await simulate({ ...base, only: tried });
-      return outcome.violations[0]?.invariant === violations[0]?.invariant;
-    },
-  });
-  const faults = faultsOf({ ...base, only: places });
-  log(`${places.length} faults are enough:`);
-  for (const fault of faults) log(`  ${JSON.stringify(fault)}`);
-  log(`  again: ${commandOf(seed, options, places)}`);
+const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments): Promise<void> => {
+  const failedRun = runOptionsOf(failed.seed, options);
+  const report = progress();
+  const only = await shrinkSchedule(failedRun, failed, (count) =>
+    report(() => `shrinking: trying ${count} faults`),
+  );
+  log(`${only.length} faults are enough:`);
+  for (const fault of faultsOf({ ...failedRun, only })) log(`  ${JSON.stringify(fault)}`);
+  log(`  again: ${replayCommand(failed.seed, options, only)}`);
 };
 
 /** Runs seeds in several processes, or in this one if only one is allowed. */
-const runMany = async (seeds: readonly number[], options: Options): Promise<boolean> => {
+const runMany = async (seeds: readonly number[], options: SimulateArguments): Promise<boolean> => {
   const startedMs = performance.now();
   const outcomes: Outcome[] = [];
   const tell = progress();
@@ -251,120 +189,30 @@ const runMany = async (seeds: readonly number[], options: Options): Promise<bool
     tell(() => `${outcomes.length} of ${seeds.length} seeds`);
   };
   if (options.jobs === 1) {
-    for (const seed of seeds) take(await simulate(plan(seed, options)));
+    for (const seed of seeds) take(await simulate(runOptionsOf(seed, options)));
   } else await inProcesses(seeds, options, take);
   const total = totalOf(outcomes, performance.now() - startedMs);
   const last = { ...total, seeds: `${seeds[0]}..${seeds.at(-1)}` };
-  print(options.json ? JSON.stringify(last) : textOf(total));
+  print(options.json ? JSON.stringify(last) : totalsText(total));
   const untold = seeds.length - outcomes.length;
   if (untold > 0) log(pc.red(`${untold} seeds came to no end: a process of theirs failed`));
   return untold === 0 && total.violations.length === 0;
 };
 
-const inProcesses = async (
+/** Splits the seeds into ranges, and runs each range in its own process. */
+const inProcesses = (
   seeds: readonly number[],
-  options: Options,
-  take: (outcome: Outcome) => void,
+  options: SimulateArguments,
+  onOutcome: (outcome: Outcome) => void,
 ): Promise<void> => {
-  const waiting = [...seeds];
   const size = Math.max(1, Math.min(SEEDS_A_PROCESS, Math.ceil(seeds.length / options.jobs)));
-  const work = async () => {
-    for (let some = waiting.splice(0, size); some.length > 0; some = waiting.splice(0, size)) {
-      await runProcess(some, options, take);
-    }
+  const commands = Array.from({ length: Math.ceil(seeds.length / size) }, (_, k) =>
+    workerArguments(seeds.slice(k * size, (k + 1) * size), options),
+  );
+  const onLine = (line: unknown) => {
+    const outcome = line as Outcome;
+    // The last line of a child process summarises only its own seeds.
+    if (typeof outcome.seed === 'number') onOutcome(outcome);
   };
-  await Promise.all(Array.from({ length: options.jobs }, work));
-};
-
-const runProcess = async (
-  seeds: readonly number[],
-  options: Options,
-  take: (outcome: Outcome) => void,
-): Promise<void> => {
-  const range = ['--seeds', `${seeds[0]}..${seeds.at(-1)}`, ...placeArgs(options)];
-  const how = ['--faults', options.faults, ...kindArgs(options)];
-  const args = ['simulate', ...range, ...lengthArgs(options), ...how];
-  const stdio = ['ignore' as const, 'pipe' as const, 'inherit' as const];
-  const child = startGreenwave([...args, '--jobs', '1', '--json'], { stdio }, CITY_FLAGS);
-  const ended = once(child, 'close');
-  if (!child.stdout) return;
-  for await (const line of createInterface({ input: child.stdout })) {
-    const outcome = JSON.parse(line) as Outcome;
-    // The last line of the child process summarizes its own seeds only.
-    if (typeof outcome.seed === 'number') take(outcome);
-  }
-  await ended;
-};
-
-const summedCounts = [
-  'faults',
-  'leaderChanges',
-  'crashes',
-  'wipes',
-  'partitions',
-  'cuts',
-  'stalls',
-  'suspensions',
-  'commits',
-  'reads',
-  'yields',
-  'outbids',
-  'grants',
-  'releases',
-  'greens',
-  'events',
-] as const;
-
-/** The sums of all runs. `wallMs` is how long they took together. */
-export const totalOf = (outcomes: readonly Outcome[], wallMs: number) => {
-  const sum = (of: (outcome: Outcome) => number) =>
-    outcomes.reduce((total, outcome) => total + of(outcome), 0);
-  const sums = Object.fromEntries(summedCounts.map((key) => [key, sum((outcome) => outcome[key])]));
-  const virtualSeconds = Math.round(sum((outcome) => outcome.virtualSeconds) * 1000) / 1000;
-  const failed = outcomes.filter(({ violations }) => violations.length > 0);
-  return {
-    kind: 'summary' as const,
-    runs: outcomes.length,
-    nodes: outcomes[0]?.nodes ?? 0,
-    virtualSeconds,
-    wallSeconds: Math.round(wallMs) / 1000,
-    speed: wallMs > 0 ? Math.round((virtualSeconds / wallMs) * 10_000) / 10 : 0,
-    ...(sums as Record<(typeof summedCounts)[number], number>),
-    intersectionHours: Math.round(sum((outcome) => outcome.intersectionHours) * 1000) / 1000,
-    groups: Math.max(0, ...outcomes.map(({ groups }) => groups)),
-    settledSecondsMax: Math.max(0, ...outcomes.map(({ settledSeconds }) => settledSeconds ?? 0)),
-    failedSeeds: failed.map(({ seed }) => seed).sort((a, b) => a - b),
-    violations: failed.flatMap(({ seed, violations }) =>
-      violations.map((violation) => ({ seed, ...violation })),
-    ),
-  };
-};
-
-const hours = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
-
-/** The same as text. */
-export const textOf = (total: ReturnType<typeof totalOf>): string => {
-  const { nodes, virtualSeconds, wallSeconds, speed, violations } = total;
-  const what = [
-    `${total.runs} ${total.runs === 1 ? 'run' : 'runs'} of ${nodes} nodes`,
-    `${hours(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
-    `${total.leaderChanges} leader changes, ${total.crashes} crashes, ${total.wipes} lost disks`,
-    `${total.partitions} partitions, ${total.cuts} cuts`,
-    `${total.stalls} stalls, ${total.suspensions} hosts asleep`,
-    `${total.commits} commits, ${total.reads} leased reads`,
-    `${total.yields} nodes left their group for another, ${total.outbids} began a later life`,
-    ...(total.intersectionHours > 0
-      ? [
-          `${total.intersectionHours} hours of shared intersections: ${total.grants} grants, ` +
-            `${total.releases} releases, ${total.greens} greens lit`,
-        ]
-      : []),
-  ].join('\n');
-  const verdict =
-    violations.length === 0
-      ? pc.green(
-          `no violation; settled ${total.settledSecondsMax} s after the last fault or sooner`,
-        )
-      : pc.red(`${violations.length} violations, of seeds ${total.failedSeeds.join(', ')}`);
-  return `${what}\n${verdict}`;
+  return runWorkers(commands, { jobs: options.jobs, flags: CITY_FLAGS, onLine });
 };

@@ -1,9 +1,12 @@
 /** `greenwave check`: its text, and the conditions under which a model is verified. */
+
 import { expect, test } from 'vitest';
 import { checkCommand } from '../../../cli/commands/check.ts';
-import { isVerified, resultText, runModel, titleText } from '../../../cli/verify/check-model.ts';
+import { resultText, titleText } from '../../../cli/output/model-text.ts';
+import { processClock } from '../../../runtime/process-clock.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
+import { isVerified, runModel } from '../../../simulation/model-checker/run-model.ts';
 
 const election = electionModel({
   name: 'election',
@@ -24,7 +27,8 @@ const small: Model = {
   ...election,
   sometimes: { 'a claim is made': election.sometimes['a claim is made'] ?? (() => false) },
 };
-const run = (model: Model, options = {}) => runModel(model, options, () => {});
+const run = (model: Model, options = {}) =>
+  runModel(model, { ...options, clock: processClock }, () => {});
 
 test('a model is verified if it is exhausted and every required condition occurred, and its figures are shown', () => {
   const checked = run(small);

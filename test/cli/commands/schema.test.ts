@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { schemaFiles } from '../../../cli/commands/schema.ts';
+import { schemaFiles } from '../../../runtime/files/schema-files.ts';
 
 const published = (name: string) =>
   readFileSync(new URL(`../../../protocol/schema/${name}`, import.meta.url), 'utf8');

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readMachines } from '../../../cli/verify/user-machines.ts';
+import { readMachines } from '../../../integrations/generated-tests/machine-modules.ts';
 import { generatePaths } from '../../../simulation/test-generator/generate.ts';
 import { retold } from '../../../simulation/test-generator/table.ts';
 import { sourceOf } from '../../../simulation/test-generator/test-source.ts';

@@ -2,10 +2,11 @@
  * A few fixed seeds for every test run, the schedules that seeds draw, and the search for shorter
  * schedules.
  */
+
 import { expect, test } from 'vitest';
-import { totalOf } from '../../../cli/commands/simulate.ts';
 import { drawSchedule } from '../../../simulation/scenarios/fault-schedule.ts';
 import { faultsOf, simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { totalOf } from '../../../simulation/scenarios/run-totals.ts';
 import { shrink } from '../../../simulation/scenarios/shrink.ts';
 
 const MINUTE_MS = 60_000;

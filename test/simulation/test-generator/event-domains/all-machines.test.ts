@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { originOfOwnMachine } from '../../../../cli/verify/user-machines.ts';
+import { originOfOwnMachine } from '../../../../integrations/generated-tests/machine-modules.ts';
 import { allMachines } from '../../../../simulation/test-generator/event-domains/all-machines.ts';
 import { generatePaths } from '../../../../simulation/test-generator/generate.ts';
 import { sourceOf } from '../../../../simulation/test-generator/test-source.ts';

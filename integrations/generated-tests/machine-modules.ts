@@ -1,11 +1,18 @@
-/** Finds state machines in modules: those of Greenwave, and those that users bring. */
+/**
+ * Finds the machines to generate tests for: Greenwave's own, and those exported by a user's
+ * module.
+ */
+
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyStateMachine } from 'xstate';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { EventDomain } from '../../simulation/test-generator/event-domain.ts';
-import type { TestableMachine } from '../../simulation/test-generator/event-domains/all-machines.ts';
+import {
+  allMachines,
+  type TestableMachine,
+} from '../../simulation/test-generator/event-domains/all-machines.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import type { SourceOptions } from '../../simulation/test-generator/test-source.ts';
 
@@ -71,4 +78,22 @@ export const readMachines = async (path: string, output: string): Promise<Origin
       by: `greenwave generate ${path}`,
     };
   });
+};
+
+/** Machines by name, or all that a module exports. */
+export const findMachines = async (names: readonly string[], output: string): Promise<Origin[]> => {
+  const unknown = names.filter(
+    (name) => !isModule(name) && !allMachines.some((one) => one.name === name),
+  );
+  if (unknown.length > 0) {
+    const known = allMachines.map(({ name }) => name).join(', ');
+    throw new OperatorError(
+      `no machine ${unknown.join(', ')}; there are ${known}; a module is named by its path, ./machine.js`,
+    );
+  }
+  const modules = await Promise.all(
+    names.filter(isModule).map((path) => readMachines(path, output)),
+  );
+  const chosen = allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
+  return [...chosen.map((one) => originOfOwnMachine(one, output)), ...modules.flat()];
 };

@@ -1,0 +1,79 @@
+/**
+ * Converts the parsed options of `greenwave simulate` to simulation options, and back to command
+ * lines for replays and child processes.
+ */
+
+import { readDistrict } from '../../runtime/files/district-file.ts';
+import type { Sharers } from '../../simulation/district/shared-town.ts';
+import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
+import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
+
+export interface SimulateArguments {
+  readonly seed: number;
+  readonly seeds?: readonly number[];
+  readonly nodes: number;
+  readonly district?: string;
+  readonly minutes?: number;
+  readonly hours?: number;
+  readonly faults: FaultLevel;
+  readonly apart?: true;
+  readonly orders?: true;
+  readonly city?: number;
+  readonly shared?: true;
+  readonly sharers?: Sharers;
+  readonly only?: readonly number[];
+  readonly jobs: number;
+  readonly shrink?: true;
+  readonly reference?: true;
+  readonly json?: true;
+}
+
+export const durationMsOf = ({ minutes = 10, hours }: SimulateArguments): number =>
+  Math.round((hours === undefined ? minutes * 60 : hours * 3600) * 1000);
+
+export const runOptionsOf = (seed: number, options: SimulateArguments): SimulateOptions => ({
+  seed,
+  nodes: options.nodes,
+  ...(options.district !== undefined && { district: readDistrict(options.district) }),
+  durationMs: durationMsOf(options),
+  faults: options.faults,
+  ...(options.apart && { apart: true }),
+  ...(options.orders && { orders: true }),
+  ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
+  ...(options.only && { only: options.only }),
+  ...(options.reference && { reference: true }),
+});
+
+/** The arguments that determine a run, as they are typed. */
+const lengthArgs = ({ minutes, hours }: SimulateArguments) =>
+  hours === undefined ? ['--minutes', `${minutes ?? 10}`] : ['--hours', `${hours}`];
+
+const placeArgs = ({ district, nodes }: SimulateArguments) =>
+  district === undefined ? ['--nodes', `${nodes}`] : ['--district', district];
+
+const kindArgs = ({ shared, sharers, apart, orders, reference }: SimulateArguments) => [
+  ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
+  ...(apart ? ['--apart'] : []),
+  ...(orders ? ['--orders'] : []),
+  ...(reference ? ['--reference'] : []),
+];
+
+export const replayCommand = (
+  seed: number,
+  options: SimulateArguments,
+  only = options.only,
+): string =>
+  [
+    `greenwave simulate --seed ${seed}`,
+    ...placeArgs(options),
+    ...lengthArgs(options),
+    ['--faults', options.faults, ...kindArgs(options)].join(' '),
+    ...(only ? [`--only ${only.join(',') || "''"}`] : []),
+  ].join(' ');
+
+/** The arguments of a child process that runs a consecutive range of seeds. */
+export const workerArguments = (seeds: readonly number[], options: SimulateArguments): string[] => {
+  const range = ['--seeds', `${seeds[0]}..${seeds.at(-1)}`, ...placeArgs(options)];
+  const faults = ['--faults', options.faults, ...kindArgs(options)];
+  return ['simulate', ...range, ...lengthArgs(options), ...faults, '--jobs', '1', '--json'];
+};

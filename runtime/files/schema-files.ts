@@ -1,0 +1,45 @@
+/** Builds the published JSON Schemas of all external formats. */
+
+import * as lampLine from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { headerSchema } from '../../protocol/cluster/codec.ts';
+import { type MessageType, messages } from '../../protocol/cluster/event.ts';
+import { messageTable } from '../../protocol/cluster/message-table.ts';
+import { districtSchema } from '../../protocol/district/district.ts';
+import { planSchema } from '../../protocol/district/plan.ts';
+import { journalSchema } from '../../protocol/journal/journal.ts';
+import { Type } from '../../protocol/schema.ts';
+
+const descriptionOf = (type: MessageType, scope: string): string => {
+  const { from, to, when } = messageTable[type];
+  return `Scope: ${scope}. From ${from} to ${to}. ${when}`;
+};
+
+const messageSchema = Type.Union(
+  Object.entries(messages).map(([type, { payload, scope }]) =>
+    Type.Object(
+      { ...headerSchema.properties, type: Type.Literal(type), payload },
+      { title: type, description: descriptionOf(type as MessageType, scope) },
+    ),
+  ),
+  { title: 'Greenwave message' },
+);
+
+/** File name and text of every published schema. */
+export const schemaFiles = (): Map<string, string> => {
+  const schemas: Record<string, object> = {
+    district: districtSchema,
+    plan: planSchema,
+    message: messageSchema,
+    journal: journalSchema,
+    'lamp-line': Type.Union([lampLine.fromNodeSchema, lampLine.fromDriverSchema], {
+      title: 'Line between a node and a lamp driver',
+    }),
+  };
+  const dialect = { $schema: 'https://json-schema.org/draft/2020-12/schema' };
+  return new Map(
+    Object.entries(schemas).map(([name, schema]) => [
+      `${name}.json`,
+      `${JSON.stringify({ ...dialect, ...schema }, null, 2)}\n`,
+    ]),
+  );
+};

@@ -1,0 +1,69 @@
+/** Finds the lamp driver of a node's intersection, or starts one in a separate process. */
+import type { ChildProcess } from 'node:child_process';
+import { cabinetSocket, isAnswered } from '../cabinet/address.ts';
+import { processAt } from '../cabinet/kept-socket.ts';
+import type { Intersection } from '../protocol/district/district.ts';
+import type { District } from '../protocol/district/whole-district.ts';
+import { startGreenwave } from './io/process-io.ts';
+
+/**
+ * A lamp driver that a node started runs this much longer than the node, so that it can end every
+ * green with its amber. In seconds.
+ */
+const LINGER_S = 60;
+
+interface LampDriver {
+  readonly path: string;
+  /** The driver process, if this process started it. */
+  readonly child?: ChildProcess;
+  /**
+   * The driver was started by somebody else, so no journal contains its lamps unless this node adds
+   * them.
+   */
+  readonly isForeign: boolean;
+}
+
+export interface LampDriverOptions {
+  /** The path of the district file, which a new driver reads. */
+  readonly file: string;
+  readonly district: District;
+  readonly intersection: Intersection;
+  /** The socket of an existing driver, or `own` for the intersection's default socket. */
+  readonly socket: string | undefined;
+  /** Additional arguments of `greenwave lamps` for a new driver. */
+  readonly driverArguments: readonly string[];
+  /** A new driver writes its journal to the standard output of this process. */
+  readonly sharesJournal: boolean;
+  /** Called before a new driver is started. */
+  readonly onStart: () => void;
+}
+
+/** Starts a driver only if `socket` is undefined and none is running. */
+export const findOrStartLampDriver = async ({
+  file,
+  district,
+  intersection,
+  socket,
+  driverArguments,
+  sharesJournal,
+  onStart,
+}: LampDriverOptions): Promise<LampDriver> => {
+  const path = cabinetSocket(district, intersection.id);
+  if (socket === 'own') return { path, isForeign: true };
+  if (socket !== undefined) return { path: socket, isForeign: false };
+  // A driver that is ending is of no use any more. The next one waits for it.
+  const isThere = (await isAnswered(path)) && !(await processAt(path))?.isEnding;
+  if (isThere) return { path, isForeign: true };
+  const json = sharesJournal ? ['--json'] : [];
+  onStart();
+  const child = startGreenwave(
+    ['lamps', file, intersection.id, '--linger', `${LINGER_S}`, ...driverArguments, ...json],
+    {
+      // The driver must outlive its node, so it is not part of the node's process group.
+      detached: true,
+      stdio: ['ignore', sharesJournal ? 'inherit' : 'ignore', 'inherit'],
+    },
+  );
+  child.unref();
+  return { path, child, isForeign: false };
+};

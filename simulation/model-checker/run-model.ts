@@ -1,0 +1,98 @@
+/** Searches one model exhaustively, reports progress and speed, and draws any counterexample. */
+
+import { explore, type SearchResult } from './breadth-first-search.ts';
+import { StateSpace } from './cluster-state-space.ts';
+import { diagramOf } from './counterexample-diagram.ts';
+import type { Bounds, Counts, Model } from './model.ts';
+
+/** How often long work reports its progress. In milliseconds. */
+const PROGRESS_MS = 2_000;
+
+/** The progress of a search. */
+export interface SearchProgress {
+  readonly kind: 'progress';
+  readonly name: string;
+  readonly states: number;
+  readonly depth: number;
+  readonly statesPerCpuSecond: number;
+}
+
+/** The result of a search. */
+export interface ModelResult {
+  readonly kind: 'model';
+  readonly name: string;
+  readonly title: string;
+  readonly bounds: Bounds;
+  readonly limits: readonly string[];
+  readonly verdict: SearchResult['verdict'];
+  readonly states: number;
+  readonly transitions: number;
+  readonly depth: number;
+  /** Moves that the bounds forbid. */
+  readonly cut: number;
+  readonly cpuSeconds: number;
+  readonly statesPerCpuSecond: number;
+  /** The recorded size of the state space, if the model has one. */
+  readonly known?: Counts;
+  /** Conditions that must occur in some state, and whether they did. */
+  readonly sometimes: Readonly<Record<string, boolean>>;
+  readonly wrong?: string;
+  readonly diagram?: string;
+}
+
+const rate = (states: number, cpuSeconds: number): number =>
+  Math.round(states / Math.max(cpuSeconds, 0.001));
+
+/** The clocks that measure a search. The host provides them, because this module uses no Node API. */
+export interface SearchClock {
+  nowMs(): number;
+  cpuSeconds(): number;
+}
+
+export const runModel = (
+  model: Model,
+  { statesMax, clock }: { readonly statesMax?: number; readonly clock: SearchClock },
+  tell: (pace: SearchProgress) => void,
+): ModelResult => {
+  const startSeconds = clock.cpuSeconds();
+  let toldMs = clock.nowMs();
+  const space = new StateSpace(model);
+  const { name, title, bounds, limits } = model;
+  const found = explore(space, {
+    ...(statesMax !== undefined && { statesMax }),
+    progress: ({ states, depth }) => {
+      if (clock.nowMs() - toldMs < PROGRESS_MS) return;
+      toldMs = clock.nowMs();
+      const statesPerCpuSecond = rate(states, clock.cpuSeconds() - startSeconds);
+      tell({ kind: 'progress', name, states, depth, statesPerCpuSecond });
+    },
+  });
+  const cpuSeconds = Math.round((clock.cpuSeconds() - startSeconds) * 100) / 100;
+  const { verdict, states, transitions, depth, cut, wrong, moves } = found;
+  return {
+    kind: 'model',
+    name,
+    title,
+    bounds,
+    limits,
+    verdict,
+    states,
+    transitions,
+    depth,
+    cut,
+    cpuSeconds,
+    statesPerCpuSecond: rate(states, cpuSeconds),
+    ...(model.counts && { known: model.counts }),
+    sometimes: Object.fromEntries(
+      Object.keys(model.sometimes).map((what) => [what, space.reached.has(what)]),
+    ),
+    ...(wrong !== undefined && { wrong, diagram: diagramOf(space, moves, wrong) }),
+  };
+};
+
+/**
+ * A model is verified when its states were exhausted without a violation, and every condition that
+ * must occur did. Otherwise the model could hold only because nothing happens in it.
+ */
+export const isVerified = ({ verdict, sometimes }: ModelResult): boolean =>
+  verdict === 'exhausted' && Object.values(sometimes).every(Boolean);

@@ -1,0 +1,25 @@
+/** Minimises the fault schedule of a failed simulation run. */
+import { faultsOf, type Outcome, type SimulateOptions, simulate } from './run-seed.ts';
+import { shrink } from './shrink.ts';
+
+/** The most runs in a search for a shorter schedule. */
+const SHRINK_RUNS_MAX = 300;
+
+/**
+ * Returns the indices of a subset of the faults that still violates the first invariant that
+ * `failed` violated. Calls `onAttempt` with the number of faults before each run.
+ */
+export const shrinkSchedule = (
+  { only, ...base }: SimulateOptions,
+  failed: Outcome,
+  onAttempt: (faults: number) => void,
+): Promise<readonly number[]> =>
+  shrink({
+    places: only ?? faultsOf(base).map((_, index) => index),
+    runsMax: SHRINK_RUNS_MAX,
+    fails: async (subset) => {
+      onAttempt(subset.length);
+      const outcome = await simulate({ ...base, only: subset });
+      return outcome.violations[0]?.invariant === failed.violations[0]?.invariant;
+    },
+  });
