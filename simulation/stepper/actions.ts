@@ -78,26 +78,49 @@ const infoOf = ({ snapshot, event, scope }: Step) => ({
   system: scope.system,
 });
 
-const noSpawn = () => {
-  throw new Error('a compiled machine cannot spawn actors');
+/** Spawns an actor through an `assign` of XState's, which adds the child to the snapshot. */
+const spawnIn = (step: Step, args: readonly unknown[]): unknown => {
+  let child: unknown;
+  const spawning = assign(({ spawn }) => {
+    child = Reflect.apply(spawn, undefined, args);
+    return {};
+  });
+  resolveIn(step, spawning as unknown as Builtin, undefined);
+  return child;
 };
 
-/** The context stays the same one if no value changes, as at most events. */
+/** Keeps the context object if no value changes, which is the case for most events. */
 const assignIn = (step: Step, assignment: unknown, params: unknown): void => {
-  const { snapshot, event, scope } = step;
-  const { context } = snapshot;
-  const given = { context, event, spawn: noSpawn, self: scope.self, system: scope.system };
-  const isComputed = typeof assignment === 'function';
-  const changes = (isComputed ? assignment(given, params) : assignment) as Fields;
-  let next = context as Fields;
-  for (const key in changes) {
-    const change = changes[key];
-    const value = !isComputed && typeof change === 'function' ? change(given, params) : change;
-    if (value !== undefined && Object.is(value, next[key])) continue;
-    if (next === context) next = { ...context };
-    next[key] = value;
+  const { event, scope } = step;
+  const { context } = step.snapshot;
+  const spawn = (...args: unknown[]) => spawnIn(step, args);
+  const given = { context, event, spawn, self: scope.self, system: scope.system };
+  const changes: Fields | undefined =
+    typeof assignment === 'function'
+      ? assignment(given, params)
+      : evaluateFields(assignment as Fields, given, params);
+  const isSame = !changes || isContainedIn(context as Fields, changes);
+  const next = isSame ? context : Object.assign({}, context, changes);
+  step.snapshot = snapshotAfter(step.snapshot, next, step.active);
+};
+
+/** Evaluates the object form of `assign`. Like XState, it ignores symbol keys. */
+const evaluateFields = (fields: Fields, given: object, params: unknown): Fields => {
+  const values: Fields = {};
+  for (const key of Object.keys(fields)) {
+    const field = fields[key];
+    values[key] = typeof field === 'function' ? field(given, params) : field;
   }
-  step.snapshot = snapshotAfter(snapshot, next, step.active);
+  return values;
+};
+
+/** Whether the context certainly has all these values already. */
+const isContainedIn = (context: Fields, changes: Fields): boolean => {
+  for (const key in changes) {
+    const value = changes[key];
+    if (value === undefined || !Object.is(value, context[key])) return false;
+  }
+  return Object.getOwnPropertySymbols(changes).length === 0;
 };
 
 /** Hands an event that the machine emits to the actor, as XState does. */
@@ -128,15 +151,24 @@ const enqueuing =
 const byXState =
   (chart: Chart, builtin: Builtin): Action =>
   (step, params) => {
-    const { scope, snapshot, raised } = step;
-    const { type, execute } = builtin;
-    const info = infoOf(step);
-    const extra = { internalQueue: raised, deferredActorIds: undefined };
-    const [next, resolved, more] = builtin.resolve(scope, snapshot, info, params, builtin, extra);
-    step.snapshot = next;
-    if (execute) {
-      const exec = () => execute(scope, resolved);
-      scope.actionExecutor({ type, info, params: resolved, exec } as never);
-    }
-    if (more) for (const action of more) actionOf(chart, action)(step);
+    for (const action of resolveIn(step, builtin, params) ?? []) actionOf(chart, action)(step);
   };
+
+/** Lets XState run one of its built-in actions. Returns the actions that follow from it. */
+const resolveIn = (
+  step: Step,
+  builtin: Builtin,
+  params: unknown,
+): readonly Reference[] | undefined => {
+  const { scope, snapshot, raised } = step;
+  const { type, execute } = builtin;
+  const info = infoOf(step);
+  const extra = { internalQueue: raised, deferredActorIds: undefined };
+  const [next, resolved, more] = builtin.resolve(scope, snapshot, info, params, builtin, extra);
+  step.snapshot = next;
+  if (execute) {
+    const exec = () => execute(scope, resolved);
+    scope.actionExecutor({ type, info, params: resolved, exec } as never);
+  }
+  return more;
+};

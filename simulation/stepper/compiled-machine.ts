@@ -1,12 +1,11 @@
 /**
- * Steps XState machines several times faster than XState does, with the same results. XState works
- * out at each step which transitions an event may cause and which states they leave and enter. Here
- * that is worked out once for each set of active states. Guards, actions and events stay those of
- * the machine, and so do actors, delays and inspection.
+ * The stepper: a faster `transition` for XState machines, with the same results. On every event,
+ * XState computes the candidate transitions and their exit and entry sets. The stepper computes them
+ * once per set of active states. Guards, actions, actors, delays and inspection are unchanged.
  *
- * Machines with history or final states, with invoked or spawned actors or with routes are refused.
+ * History states, final states, invoked actors and routes are not supported.
  */
-import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActorScope, EventObject } from 'xstate';
 import type { Step } from './actions.ts';
 import {
   type Chart,
@@ -16,6 +15,7 @@ import {
   snapshotAfter,
   type Transition,
 } from './chart.ts';
+import { findIncompatibility } from './compatibility.ts';
 import { type Candidate, type Choice, CompiledChart, type Configuration } from './configuration.ts';
 
 type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
@@ -27,37 +27,64 @@ const isForXState = ({ status }: Snapshot, { type }: EventObject) =>
   (type[0] === 'x' &&
     (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 
-const known = new WeakSet<AnyStateMachine>();
+/** An XState machine. The type is structural, so that it accepts any copy of XState. */
+export interface MachineLike {
+  readonly id: string;
+  readonly transition: unknown;
+}
+
+/** XState's own `transition` of each compiled machine. */
+const originals = new WeakMap<MachineLike, Transit>();
+let hasWarned = false;
 
 /** Whether the stepper, not XState's interpreter, runs this machine. */
-export const isCompiled = (machine: AnyStateMachine): boolean => known.has(machine);
+export const isCompiled = (machine: MachineLike): boolean => originals.has(machine);
 
 /**
- * Gives a machine a faster `transition`, and returns it. Throws an error that names what it does not
- * cover.
+ * Replaces a machine's `transition` with a faster one that gives the same results.
+ *
+ * The machine is left unchanged if it comes from another copy of XState, or if the installed XState
+ * version is untested. The first such call logs a warning.
+ *
+ * @param machine The machine, which is modified in place.
+ * @returns The same machine.
+ * @throws If the machine has a history state, a final state, an invoked actor or a route.
+ * @example
+ * const actor = createActor(compiled(machine)).start();
  */
-export const compiled = <Machine extends AnyStateMachine>(machine: Machine): Machine => {
-  if (known.has(machine)) return machine;
+export const compiled = <Machine extends MachineLike>(machine: Machine): Machine => {
+  if (isCompiled(machine)) return machine;
+  const incompatibility = findIncompatibility(machine);
+  if (incompatibility !== undefined) {
+    if (!hasWarned) console.warn(`greenwave: ${incompatibility}; using XState's own interpreter`);
+    hasWarned = true;
+    return machine;
+  }
   const chart = machine as unknown as Chart;
   const uncovered = uncoveredIn(chart);
   if (uncovered.length > 0) {
     throw new Error(`${machine.id} cannot be compiled: it has ${uncovered.join(', ')}`);
   }
-  const byXState = machine.transition as unknown as Transit;
+  const byXState = machine.transition as Transit;
   const stepper = new Stepper(chart);
   const transition: Transit = (snapshot, event, scope) =>
     isForXState(snapshot, event)
       ? byXState(snapshot, event, scope)
       : stepper.step(snapshot, event, scope);
-  known.add(machine);
+  originals.set(machine, byXState);
   return Object.assign(machine, { transition });
 };
 
-/** Gives a compiled machine XState's own `transition` back, and returns it. */
-export const interpreted = <Machine extends AnyStateMachine>(machine: Machine): Machine => {
-  // Without a step of its own it has that of its class.
-  if (known.delete(machine)) Reflect.deleteProperty(machine, 'transition');
-  return machine;
+/**
+ * Undoes `compiled`: restores XState's own `transition`.
+ *
+ * @param machine The machine, which is modified in place.
+ * @returns The same machine.
+ */
+export const interpreted = <Machine extends MachineLike>(machine: Machine): Machine => {
+  const transition = originals.get(machine);
+  originals.delete(machine);
+  return transition ? Object.assign(machine, { transition }) : machine;
 };
 
 /** The features of a machine that a compiled one does not have. */
@@ -176,13 +203,16 @@ const isOpen = ({ guard, transition }: Candidate, given: Given, snapshot: Snapsh
   } catch (error) {
     const { guard: reference, source } = transition;
     const name = typeof reference === 'object' ? reference.type : reference;
-    const named = typeof name === 'string' ? `the guard ${name}` : 'a guard';
-    const message = error instanceof Error ? error.message : String(error);
-    throw new Error(`${named} of ${source.id} failed at ${given.event.type}: ${message}`, {
-      cause: error,
-    });
+    const quoted = typeof name === 'string' ? `'${name}' ` : '';
+    // The message is XState's, word for word.
+    throw new Error(
+      `Unable to evaluate guard ${quoted}in transition for event '${given.event.type}' in state node '${source.id}':\n${(error as Error).message}`,
+    );
   }
 };
 
+/** XState's error for a machine that exceeds `maxIterations`. */
 const tooMany = (count: number) =>
-  new Error(`the machine has taken ${count} steps after one event, and would go on for ever`);
+  new Error(
+    `Infinite loop detected: the machine has processed more than ${count} microsteps without reaching a stable state. This usually happens when there's a cycle of transitions (e.g., eventless transitions or raised events causing state A -> B -> C -> A).`,
+  );

@@ -31,7 +31,8 @@ export const guardOf = (chart: Chart, guard: Reference): Guard => {
   const found = isInline ? guard : chart.implementations.guards[name];
   if (!found) {
     return () => {
-      throw new Error(`the guard ${name} has no implementation`);
+      // The message is XState's, including its stray punctuation.
+      throw new Error(`Guard '${name}' is not implemented.'.`);
     };
   }
   if (typeof found !== 'function') return guardOf(chart, found);

@@ -27,8 +27,8 @@ const stepText = (transit: Transit, before: Snapshot, event: EventObject, scope:
     const isSame = after === before;
     const ids = _nodes.map(({ id }) => id);
     return canonicalText([isSame, status, value, context, ids, [...tags], actions]);
-  } catch {
-    return canonicalText(['throws', actions]);
+  } catch (error) {
+    return canonicalText(['throws', String(error), actions]);
   }
 };
 

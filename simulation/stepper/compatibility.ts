@@ -1,0 +1,22 @@
+/**
+ * Decides whether the stepper may run a machine. The stepper reads XState internals and reproduces
+ * its semantics, and both change between minor versions.
+ */
+import { StateMachine } from 'xstate';
+// XState exports no version constant. A JSON import works in Node.js and in bundlers alike.
+import manifest from 'xstate/package.json' with { type: 'json' };
+
+/** The minor version of XState that the tests compare the stepper with. */
+const TESTED_VERSION = '5.33';
+
+/** Returns the reason why the stepper must not run this machine, or undefined if it may. */
+export const findIncompatibility = (machine: { readonly id: string }): string | undefined => {
+  const { id } = machine;
+  if (!(machine instanceof StateMachine)) {
+    return `machine ${id} was created by another copy of XState and cannot be compiled`;
+  }
+  if (!manifest.version.startsWith(`${TESTED_VERSION}.`)) {
+    return `compiled machines require XState ${TESTED_VERSION}, but ${manifest.version} is installed`;
+  }
+  return undefined;
+};
