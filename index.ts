@@ -18,7 +18,7 @@
 export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
 export { realClock } from './actors/bus/clock.ts';
 export type { LampHandlers, LampPort, OpenLamps } from './actors/lamps.ts';
-export type { GreenwaveNode, NodeOptions, Reading } from './actors/node.ts';
+export type { GreenwaveNode, NodeOptions, Reading, SurveyOptions } from './actors/node-types.ts';
 export type { Answer } from './actors/request-client.ts';
 export type { HearSensors, OpenSensors, SensorPort } from './actors/sensors.ts';
 export type { Batch, Store } from './actors/storage.ts';

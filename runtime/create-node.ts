@@ -1,16 +1,12 @@
-/**
- * A node with all that it can tell. The page makes its nodes without forecasts, which it loads when
- * somebody wants to see them.
- */
-import {
-  createNode as createPlainNode,
-  type GreenwaveNode,
-  type NodeOptions,
-} from '../actors/node.ts';
-import { foresight } from '../actors/observability/foresight.ts';
-import { decode } from '../protocol/cluster/codec.ts';
+/** The public `createNode`: a node whose transport drops the echoes of its own multicast messages. */
+import { createNode as assembleNode } from '../actors/node.ts';
+import type { GreenwaveNode, NodeOptions } from '../actors/node-types.ts';
 import { withoutEchoes } from '../transport/echo-filter.ts';
 
-/** Creates a node that runs at once. `node.stop` ends it. */
+/**
+ * Creates a node from a transport, a store and a lamp driver connection. Call `start` to run it.
+ *
+ * @throws A `ConfigError` if the id is invalid or the district does not contain it.
+ */
 export const createNode = (options: NodeOptions): GreenwaveNode =>
-  createPlainNode({ foresight, decode, ...options, transport: withoutEchoes(options.transport) });
+  assembleNode({ ...options, transport: withoutEchoes(options.transport) });

@@ -244,7 +244,7 @@ class JoinedObserver implements Observer {
   }
 
   survey(forMs: number): void {
-    this.node.survey(forMs, true);
+    this.node.survey(forMs, { alarms: true });
   }
 
   close(): void {

@@ -39,7 +39,7 @@ export const watchDistrict = async (
 
   const joining = { ...options, onEvent: journal.record, onlyWatches: true };
   const watched = withObserver(district, joining, async ({ node }) => {
-    const ask = () => node.survey(FOLLOW_MS, true);
+    const ask = () => node.survey(FOLLOW_MS, { alarms: true });
     ask();
     const looking = setInterval(() => journal.writeSuspicions(), LOOK_MS);
     const following = setInterval(ask, ASK_MS);

@@ -7,7 +7,6 @@
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
-import type { Foresight } from '../../actors/observability/foresight.ts';
 import type { HearSensors } from '../../actors/sensors.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { NodeMachines } from '../../machines/node.ts';
@@ -88,8 +87,8 @@ export class CityNode {
   stateOf: GreenwaveNode['stateOf'] = (concern) => this.#node?.stateOf(concern);
 
   /** When the node's signals will change; null while that is not known. */
-  forecast(foresee: Foresight['forecast']): GroupForecast[] | null {
-    return this.#node ? foresee(this.stateOf, this.clock.now()) : null;
+  forecast(): GroupForecast[] | null {
+    return this.#node?.forecast() ?? null;
   }
 
   /**

@@ -17,11 +17,11 @@ test('a preempt input that is forced on holds its green until the order ends, an
   const untilMs = town.clock.now() + 120_000;
   const order: Order = { intersection: 'x1', order: 'input', of: 'preempt:b', on: true, untilMs };
   await Promise.all([node.propose({ kind: 'order.give', ...order }), town.walk(60_000)]);
-  watcher.node.survey(1_000, true);
+  watcher.node.survey(1_000, { alarms: true });
   await town.walk(1_000);
   expect(told.at(-1)).toMatchObject({ orders: [order], lamps: { a: 'red', b: 'green' } });
   await town.walk(100_000);
-  watcher.node.survey(1_000, true);
+  watcher.node.survey(1_000, { alarms: true });
   await town.walk(1_000);
   expect(told.at(-1)).not.toHaveProperty('orders');
   const inputs = lines.flatMap((line) =>

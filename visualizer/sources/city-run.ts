@@ -16,7 +16,7 @@ import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import { type City, createCity } from '../../simulation/district/city.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { random } from '../../simulation/district/random.ts';
-import type { DistrictTraffic } from '../../simulation/traffic/district-traffic.ts';
+import { DistrictTraffic, stamped } from '../../simulation/traffic/district-traffic.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import { streetsOf } from '../model/district-view.ts';
 import type { Opening } from '../model/snapshot.ts';
@@ -26,10 +26,7 @@ type Concern = Parameters<ReturnType<City['place']>['stateOf']>[0];
 
 /** The clocks of a few hosts, with the offsets and drifts of good crystals. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
-/**
- * When traffic is there, and its step. Before that there are no greens, and the page need not load
- * the traffic model. In virtual milliseconds.
- */
+/** The start time and the step of the traffic model. No signal is green before that time. */
 const TRAFFIC_FROM_MS = 5000;
 const TRAFFIC_MS = 1000;
 /** The city has been without signals for so long, so that nobody looks at empty streets. */
@@ -113,7 +110,7 @@ export class CityRun {
   async run(untilMs: number): Promise<void> {
     if (!this.#life && untilMs >= TRAFFIC_FROM_MS) {
       await this.#city.run(TRAFFIC_FROM_MS);
-      if (this.violation === undefined) await this.#beginTraffic();
+      if (this.violation === undefined) this.#beginTraffic();
     }
     await this.#city.run(untilMs);
   }
@@ -125,9 +122,8 @@ export class CityRun {
   }
 
   /** When the signals of a node will change; null while that is not known. */
-  async forecastOf(node: string): Promise<GroupForecast[] | null> {
-    const { nodeForecast } = await import('../../actors/observability/node-forecast.ts');
-    return this.#city.ids.includes(node) ? this.#city.place(node).forecast(nodeForecast) : null;
+  forecastOf(node: string): GroupForecast[] | null {
+    return this.#city.ids.includes(node) ? this.#city.place(node).forecast() : null;
   }
 
   /** The contents of a message, by sender and id, if they are still kept. */
@@ -149,10 +145,7 @@ export class CityRun {
     doing(action);
   }
 
-  async #beginTraffic(): Promise<void> {
-    const { DistrictTraffic, stamped } = await import(
-      '../../simulation/traffic/district-traffic.ts'
-    );
+  #beginTraffic(): void {
     const life = new DistrictTraffic({
       district: this.#city.district,
       chance: (name) => random(this.#seed, `traffic ${name}`).next,

@@ -55,7 +55,7 @@ const hear = async (word: ToCity): Promise<void> => {
     return;
   }
   if (word.kind === 'forecast') {
-    tell({ kind: 'looked', ticket: word.ticket, context: await run.forecastOf(word.node) });
+    tell({ kind: 'looked', ticket: word.ticket, context: run.forecastOf(word.node) });
     return;
   }
   if (word.kind === 'read') {

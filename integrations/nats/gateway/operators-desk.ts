@@ -151,7 +151,7 @@ export class OperatorsDesk {
         return { ...led, ...(news ?? { last: this.#news.last, events: [], isLost: true }) };
       }
       case 'nodes': {
-        observer.node.survey(FOLLOW_MS, true, true);
+        observer.node.survey(FOLLOW_MS, { alarms: true, forecasts: true });
         await passed(NODES_MS);
         const kinds = [
           'membership.announce',

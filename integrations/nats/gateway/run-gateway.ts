@@ -85,7 +85,7 @@ export const runGateway = async (
       report(`${district.name} is found`);
       gateway.open(() => node.stateOf('replica')?.context as Replica | undefined);
       desk.open(observer);
-      const ask = () => node.survey(FOLLOW_MS, true);
+      const ask = () => node.survey(FOLLOW_MS, { alarms: true });
       ask();
       setInterval(ask, ASK_MS);
       if (logs) {

@@ -55,7 +55,7 @@ export const runRsmpGateway = async (
   };
   const connected = withObserver(district, joining, async (observer: Observer) => {
     runners = intersections.map((one) => new SiteRunner(one, observer, settings, () => alarms));
-    const ask = () => observer.node.survey(FOLLOW_MS, true, true);
+    const ask = () => observer.node.survey(FOLLOW_MS, { alarms: true, forecasts: true });
     ask();
     const asking = setInterval(ask, ASK_MS);
     const looking = setInterval(() => {

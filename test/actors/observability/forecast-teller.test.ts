@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { HeardAs } from '../../../protocol/cluster/event.ts';
 import type { ExpectedChange } from '../../../protocol/signal-forecast.ts';
+import { createCity } from '../../../simulation/district/city.ts';
 import { Town } from '../town.ts';
 
 type Told = HeardAs<'node.forecast'>;
@@ -39,7 +40,7 @@ const isWithin = ({ earliestMs, latestMs = Infinity }: ExpectedChange, inMs: num
 describe('who asks for forecasts', () => {
   test('is told of every change before it comes', async () => {
     const { town, observer, told, changes } = await watchedTown();
-    observer.survey(60_000, false, true);
+    observer.survey(60_000, { forecasts: true });
     await town.walk(60_000);
     expect(new Set(told.map(({ intersection }) => intersection))).toEqual(new Set(['x1', 'x2']));
     const wrong = told.flatMap(({ at, intersection, groups }) =>
@@ -64,7 +65,7 @@ describe('who asks for forecasts', () => {
 
   test('is told nothing once the time is over for which they asked', async () => {
     const { town, observer, told } = await watchedTown();
-    observer.survey(5_000, false, true);
+    observer.survey(5_000, { forecasts: true });
     await town.walk(6_000);
     const { length } = told;
     await town.walk(60_000);
@@ -75,7 +76,42 @@ describe('who asks for forecasts', () => {
 
 test('who asks for something else is told no forecast', async () => {
   const { town, observer, told } = await watchedTown();
-  observer.survey(60_000, true);
+  observer.survey(60_000, { alarms: true });
   await town.walk(60_000);
   expect(told).toEqual([]);
+});
+
+test.each([
+  { alarms: false, forecasts: false },
+  { alarms: true, forecasts: false },
+  { alarms: false, forecasts: true },
+  { alarms: true, forecasts: true },
+])('both forms of `survey` request %o', async (options) => {
+  const town = new Town(1);
+  const { node } = await town.open('watcher', { isObserver: true });
+  await town.walk(100);
+  const requests: object[] = [];
+  node.watch((event) => {
+    if (event.type !== 'wire.send' || event.message.type !== 'phases.ask') return;
+    const { alarms = false, forecast = false } = event.message;
+    requests.push({ alarms, forecasts: forecast });
+  });
+  node.survey(1_000, options);
+  node.survey(1_000, options.alarms, options.forecasts);
+  expect(requests).toEqual([options, options]);
+});
+
+test('a simulated node forecasts its signals while it runs', async () => {
+  const city = createCity({ seed: 1, district: 1 });
+  city.start();
+  await city.run(30_000);
+  const groups = city.district.intersections[0]?.groups.map(({ id }) => id);
+  expect(
+    city
+      .place('n1')
+      .forecast()
+      ?.map(({ group }) => group),
+  ).toEqual(groups);
+  city.kill('n1');
+  expect(city.place('n1').forecast()).toBeNull();
 });

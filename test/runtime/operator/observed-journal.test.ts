@@ -112,7 +112,7 @@ test('what is wrong at a node is shown until the node says that it is over', asy
   const { place, opened, lines, watcher } = await watched();
   const [first] = opened;
   const ask = async () => {
-    watcher.node.survey(60_000, true);
+    watcher.node.survey(60_000, { alarms: true });
     await place.walk(1_000);
   };
   const shown = () =>

@@ -6,7 +6,7 @@
  * did: a command, a fault, another plan, another kind of control. A forecast before that and a change
  * after it are marked, because nobody could know.
  */
-import { followsPhases, nodeForecast } from '../../../actors/observability/node-forecast.ts';
+import { followsPhases } from '../../../actors/observability/node-forecast.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LampsSeen } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
@@ -139,9 +139,7 @@ class JudgedRun {
     const atMs = this.#city.now();
     for (const { id: intersection, ...served } of this.#city.district.intersections) {
       const nodes = nodesOf({ id: intersection, ...served });
-      for (const told of nodes.flatMap(
-        (node) => this.#city.place(node).forecast(nodeForecast) ?? [],
-      )) {
+      for (const told of nodes.flatMap((node) => this.#city.place(node).forecast() ?? [])) {
         const { group, greenStart, greenEnd } = told;
         const one = { intersection, group, atMs };
         if (greenStart) this.#said.push({ ...one, change: 'start', expected: greenStart });

@@ -1,0 +1,40 @@
+/** Derives the supervisor machine's input from a node's options and its recovered store. */
+import type { NodeInput } from '../machines/node.ts';
+import type { Stored } from '../machines/stored-state.ts';
+import { PROTOCOL_VERSION } from '../protocol/cluster/codec.ts';
+import { forcedMsMax, intersectionOf } from '../protocol/district/queries.ts';
+import type { NodeOptions } from './node-types.ts';
+
+/** Drops a stored cluster configuration (`contract`) that belongs to another cluster. */
+const withoutForeignContract = ({ contract, ...stored }: Stored): Stored => ({
+  ...stored,
+  contract: contract && contract.group === stored.group?.group ? contract : null,
+});
+
+export const createNodeInput = (options: NodeOptions): NodeInput => {
+  const { id, district, store } = options;
+  const stored = withoutForeignContract(store.recovered);
+  const intersection = intersectionOf(district, id) ?? null;
+  return {
+    id,
+    incarnation: store.incarnation,
+    outbids: options.outbids ?? 0,
+    store: store.id,
+    district: district.name,
+    contract: {
+      timing: stored.contract?.contract.timing ?? district.timing,
+      discovery: district.discovery,
+    },
+    filed: district.timing,
+    versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+    expect: district.expect ?? 1,
+    isObserver: options.isObserver ?? false,
+    intersection,
+    links: [...district.links, ...(district.borders ?? [])].filter(({ from, to }) =>
+      [from, to].includes(intersection?.id ?? ''),
+    ),
+    filedPlans: district.plans,
+    forcedMsMax: forcedMsMax(district),
+    stored,
+  };
+};

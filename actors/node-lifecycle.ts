@@ -1,0 +1,78 @@
+/** A node's lifecycle: start, graceful stop, kill, failure and restart requests. */
+import type { Emitted } from '../protocol/cluster/event.ts';
+import type { GreenwaveNode } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+
+/** The timeout for a graceful stop. */
+const STOP_MS_MAX = 1500;
+
+export const createLifecycle = (
+  wiring: NodeWiring,
+  options: ResolvedNodeOptions,
+): Pick<GreenwaveNode, 'start' | 'stop' | 'kill'> => {
+  const { clock, store } = options;
+  const { supervisor } = wiring;
+
+  /** Callbacks that run once the node has left its cluster. */
+  const onLeft: (() => void)[] = [];
+  supervisor.system.get('membership')?.subscribe({
+    next: ({ value }: { readonly value: unknown }) => {
+      if (value === 'left') for (const callback of onLeft) callback();
+    },
+    // The supervisor reports the errors of its children.
+    error: () => {},
+  });
+
+  const stopSuspensionDetector = () => {
+    wiring.suspension?.stop();
+    wiring.suspension = undefined;
+  };
+
+  return {
+    start: () => {
+      supervisor.start();
+      wiring.suspension = options.suspension?.((byMs) => {
+        const jumped: Emitted = { type: 'clock.jumped', byMs };
+        wiring.send(jumped);
+      });
+    },
+    stop: () =>
+      new Promise((resolve) => {
+        const finish = () => {
+          clock.clearTimeout(timeout);
+          stopSuspensionDetector();
+          if (supervisor.getSnapshot().status === 'active') supervisor.send({ type: 'node.stop' });
+          void store.close().then(resolve);
+        };
+        const timeout = clock.setTimeout(finish, STOP_MS_MAX);
+        if (!supervisor.system.get('membership')) return finish();
+        onLeft.push(finish);
+        wiring.send({ type: 'node.stopping' });
+      }),
+    kill: () => {
+      stopSuspensionDetector();
+      supervisor.stop();
+      void store.close();
+    },
+  };
+};
+
+/** Logs a failure of the node and calls the `failed` callback. */
+export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
+  const report = (reason: string) => {
+    wiring.logError(`fail-safe: ${reason}`);
+    options.failed?.(reason);
+  };
+  wiring.supervisor.on('node.failed', ({ reason }) => report(reason));
+  wiring.supervisor.subscribe({ error: (error) => report(String(error)) });
+};
+
+/** Calls the `yielded` or `outlived` callback when the node must be restarted. */
+export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
+  // The callbacks stop the node, so they must wait until the bus has delivered the current event.
+  const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);
+  wiring.watch((event) => {
+    if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));
+    if (event.type === 'membership.outlived') defer(() => options.outlived?.(event.by));
+  });
+};

@@ -1,0 +1,148 @@
+/**
+ * Creates a node's actor system: the supervisor machine, its child machines, the I/O actors (clock,
+ * storage, lamps, sensors, network) and the event bus that connects them.
+ */
+import { type Actor, createActor } from 'xstate';
+import { lastIndexOf } from '../machines/consensus/log.ts';
+import type { Replica } from '../machines/consensus/replica-state.ts';
+import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
+import { decode } from '../protocol/cluster/codec.ts';
+import { ALL, type Emitted, type Message, type Send } from '../protocol/cluster/event.ts';
+import { digestOf } from '../protocol/digest.ts';
+import type { JournalLine } from '../protocol/journal/journal.ts';
+import { busActor, createBusQueue, type OnBus, routingTableOf } from './bus/bus.ts';
+import type { Trace } from './bus/causality.ts';
+import { type Clock, daysOf, localTimeIn, type Suspension } from './bus/clock.ts';
+import { lampsActor, lampsEvents } from './lamps.ts';
+import { createNodeInput } from './node-input.ts';
+import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
+import { noSensors, sensorsActor } from './sensors.ts';
+import { storageActor, storageEvents } from './storage.ts';
+import { clockActor } from './wake-up-timers.ts';
+import { wireActor, wireEvents } from './wire/wire.ts';
+
+/** A node's options after the default clocks have been applied. */
+export interface ResolvedNodeOptions extends NodeOptions {
+  readonly clock: Clock;
+  readonly wall: () => number;
+}
+
+type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
+
+const routingTable = routingTableOf(concerns, {
+  clock: ['clock.wake', 'clock.ask'],
+  storage: storageEvents,
+  lamps: lampsEvents,
+  wire: wireEvents,
+});
+
+/** Whether a message affects cluster time or a lease, and so depends on the local clock. */
+const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
+  type.startsWith('timekeeper.') || type.startsWith('lease.');
+
+/** Returns a function that reads the local time and calendar day, for timetables. */
+const createTimeOfDay = ({ district, wall, minute }: ResolvedNodeOptions) => {
+  // A caller that provides `minute` has its own clock, so the host's time zone must not apply.
+  const localTime = localTimeIn(district.timeZone ?? (minute && 'UTC'));
+  return () => {
+    const wallMs = wall();
+    const local = localTime(wallMs);
+    const days = daysOf(local.date, district.holidays ?? []);
+    return { minute: minute?.() ?? local.minute, ...days, wallMs };
+  };
+};
+
+export class NodeWiring {
+  /** The root actor. It is created here and started by the node's lifecycle. */
+  readonly supervisor: Actor<typeof nodeMachine>;
+  /** Detects suspensions of the host. It is set while the node runs. */
+  suspension: Suspension | undefined;
+  /** Counts rejected messages. The network actor provides the function when it starts. */
+  rejections: GreenwaveNode['rejections'] = () => [];
+  readonly #options: ResolvedNodeOptions;
+  readonly #listeners: BusListener[] = [];
+  readonly #enqueue: Publish;
+
+  constructor(options: ResolvedNodeOptions, machines: NodeMachines, trace: Trace | undefined) {
+    this.#options = options;
+    const { clock, inspect } = options;
+    this.#enqueue = createBusQueue({
+      audience: routingTable,
+      receiver: (name) => this.supervisor.system.get(name),
+      now: clock.now,
+      trace,
+      stopwatch: options.stopwatch,
+      observe: (event, by) => {
+        for (const listener of this.#listeners) listener(event as Emitted & OnBus, by);
+      },
+    });
+    this.supervisor = createActor(
+      nodeMachine.provide({ actors: { ...machines, ...this.#createIoActors() } }),
+      { clock, input: createNodeInput(options), ...(inspect && { inspect }) },
+    );
+  }
+
+  /** Publishes an event on the bus, unless the node has stopped. */
+  readonly send: Publish = (event, by) => {
+    if (this.supervisor.system.get('bus')) this.#enqueue(event, by);
+  };
+
+  /**
+   * Publishes an event that depends on the clock. Checks for a host suspension first, so that the
+   * machines receive `clock.jumped` before the event.
+   */
+  readonly sendTimeSensitive: Publish = (event, by) => {
+    this.suspension?.look();
+    this.send(event, by);
+  };
+
+  /** Sends a message over the network, by default to all nodes. */
+  sendMessage(message: Message, to: Send['to'] = ALL): void {
+    const request: Send = { type: 'wire.send', to, message };
+    this.send(request);
+  }
+
+  readonly watch = (listener: BusListener): void => {
+    this.#listeners.push(listener);
+  };
+
+  readonly stateOf: GreenwaveNode['stateOf'] = (name) =>
+    this.supervisor.system.get(name)?.getSnapshot();
+
+  readonly writeJournal = (line: JournalLine): void => this.#options.journal?.(line);
+
+  readonly logError = (message: string): void =>
+    this.writeJournal({ t: this.#options.wall(), node: this.#options.id, kind: 'error', message });
+
+  #createIoActors() {
+    const options = this.#options;
+    const { clock, wall } = options;
+    const { send, sendTimeSensitive } = this;
+    return {
+      bus: busActor(concerns, send),
+      clock: clockActor(clock, createTimeOfDay(options), (event) =>
+        sendTimeSensitive(event, 'clock'),
+      ),
+      storage: storageActor(options.store, (event) => send(event, 'storage')),
+      lamps: lampsActor(options.lamps, digestOf, (event) => send(event, 'lamps')),
+      sensors: sensorsActor(options.sensors ?? noSensors, (event) => send(event, 'sensors')),
+      wire: wireActor({
+        transport: options.transport,
+        clock,
+        timestamp: () => Math.floor(wall() / 1000),
+        decode: options.decode ?? decode,
+        seal: options.seal,
+        logEnd: () => {
+          const replica = this.stateOf('replica')?.context as Replica | undefined;
+          return replica ? lastIndexOf(replica.log) : 0;
+        },
+        deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
+        fail: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
+        trouble: this.logError,
+        rejections: (counts) => {
+          this.rejections = counts;
+        },
+      }),
+    };
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * Tracks a node's alarms and forecasts its signals, and responds to queries for both. This is not a
+ * machine, because it only reports: no control decision depends on it.
+ */
+import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { intersectionOf } from '../../protocol/district/queries.ts';
+import type { GreenwaveNode } from '../node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from '../node-wiring.ts';
+import { AlarmWatch } from './alarm-watch.ts';
+import { ForecastTeller } from './forecast-teller.ts';
+import { nodeForecast } from './node-forecast.ts';
+import { PlaceWatch } from './place-watch.ts';
+
+interface ReplyAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export const createStatusResponder = (
+  wiring: NodeWiring,
+  options: ResolvedNodeOptions,
+): Pick<GreenwaveNode, 'alarms' | 'forecast'> => {
+  const { id, clock, wall } = options;
+  const district = options.district.name;
+  const intersection = intersectionOf(options.district, id)?.id;
+
+  const alarms = new AlarmWatch({
+    node: id,
+    intersection,
+    wall,
+    changed: (change) => wiring.writeJournal({ t: wall(), kind: 'alarm', ...change }),
+  });
+  const intersectionStatus = new PlaceWatch();
+  const sendAlarms = ({ host, port }: ReplyAddress, details = {}) => {
+    const status = { alarms: alarms.standing(), ...intersectionStatus.standing(), ...details };
+    wiring.sendMessage({ type: 'node.alarms', district, ...status }, { host, port });
+  };
+
+  const forecast = () => nodeForecast(wiring.stateOf, clock.now());
+  const forecastPublisher = new ForecastTeller({
+    clock,
+    tell: ({ host, port }) => {
+      const groups = forecast();
+      if (!groups || intersection === undefined) return;
+      wiring.sendMessage({ type: 'node.forecast', district, intersection, groups }, { host, port });
+    },
+  });
+
+  const respond = (event: BusEvent) => {
+    if (event.type === 'phases.ask') {
+      if (event.forecast) forecastPublisher.subscribe(event.reply, event.forMs);
+      if (event.alarms) {
+        const arrivals = wiring.stateOf('arrivals')?.context as Arrivals | undefined;
+        sendAlarms(event.reply, intersectionStatus.now(arrivals?.sensors ?? []));
+      }
+    } else if (event.type === 'membership.announce') {
+      if (event.forecast) forecastPublisher.subscribe(event, 0);
+      if (event.alarms && (alarms.standing().length > 0 || intersectionStatus.standing().orders)) {
+        sendAlarms(event);
+      }
+    } else if (event.type === 'node.acknowledge') {
+      if (alarms.acknowledge(event.about, event.by)) sendAlarms(event.reply);
+    }
+  };
+
+  if (!options.isObserver) {
+    wiring.watch((emitted) => {
+      // The bus also carries the messages of other nodes, which the listener's type omits.
+      const event = emitted as BusEvent;
+      alarms.see(event);
+      intersectionStatus.see(event);
+      forecastPublisher.see(event);
+      respond(event);
+    });
+  }
+  return { alarms, forecast };
+};
