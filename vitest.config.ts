@@ -28,6 +28,8 @@ const alone = [
 ];
 /** Tests on hosts that are network namespaces. */
 const network = ['test/network/**/*.test.ts'];
+/** Hours of further seeds, which `npm run test:seeds` runs (`vitest.long.config.ts`). */
+const seeds = ['test/**/hours-*.test.ts'];
 /** Seeds and searches that are repeated with XState's own interpreter. */
 const reference = [
   'test/simulation/stepper/interpreter-choice.test.ts',
@@ -62,7 +64,7 @@ export default defineConfig({
           ...limits,
           name: 'virtual',
           include: ['test/**/*.test.ts'],
-          exclude: [...smoke, ...processes, ...alone, ...network],
+          exclude: [...smoke, ...processes, ...alone, ...network, ...seeds],
           maxWorkers: 2,
           // These tests are pure, and loading the same modules for each file would take half the time.
           isolate: false,

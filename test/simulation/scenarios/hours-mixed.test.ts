@@ -1,9 +1,6 @@
 /**
- * Twenty of the fifty hours for which the complete tests watch shared intersections. Either one
- * intersection has two nodes and another has three, or one has four. Some districts are founded
- * apart.
- *
- * @module-tag long
+ * Twenty of the fifty intersection-hours of `npm run test:seeds`. A district has either intersections
+ * of two and three nodes, or one of four. Some districts bootstrap as separate clusters.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, type HalfHour, HalfHours } from './half-hours.ts';

@@ -1,9 +1,6 @@
 /**
- * Thirty of the fifty hours for which the complete tests watch shared intersections. There are two
- * intersections with two nodes each, which gives the most hours for their cost. `greenwave simulate
- * --shared` runs more.
- *
- * @module-tag long
+ * Thirty of the fifty intersection-hours of `npm run test:seeds`. Each district has two intersections
+ * of two nodes, which gives the most hours for the CPU time.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';
