@@ -14,7 +14,7 @@ import { changeError, orderPlan, releasePlan } from '../../runtime/operator/plan
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
 import { operatorOptions, positive } from '../options/options.ts';
-import { orderedOffsets, orderedSplits } from '../options/plan-order.ts';
+import { orderedOffsets, orderedSplits } from '../options/plan-options.ts';
 import { withDistrict } from '../options/reach-district.ts';
 import { planText, releasedText } from '../output/plan-text.ts';
 import { printResult } from '../output/result.ts';
