@@ -24,7 +24,11 @@ const units = ['lamps', 'node'].map((name) =>
 const said = alarms.replace(/\s+/g, ' ');
 
 /** Files of commands whose messages also reach those who run nodes and lamp drivers. */
-const OF_COMMANDS = ['cli/output/journal-text.ts', 'cli/commands/status.ts'];
+const OF_COMMANDS = [
+  'cli/output/journal-text.ts',
+  'cli/commands/status.ts',
+  'cli/output/status-text.ts',
+];
 /** Folders whose messages come from commands, not from nodes or lamp drivers. */
 const COMMAND_FOLDERS = ['runtime/operator/', 'runtime/http/'];
 const sources = [
