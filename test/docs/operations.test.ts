@@ -40,7 +40,7 @@ const sources = [
 
 /** Calls by which somebody is told, reasons that are given, and what is put into words for people. */
 const TELLING =
-  /#?\b(?:trouble|troubled|tell|report|latchTo|drop|refuse|refused|fail|lose|miss|end)\(|\bpc\.(?:yellow|red)\(/g;
+  /#?\b(?:logError|trouble|troubled|tell|report|latchTo|drop|refuse|refused|fail|lose|miss|end)\(|\bpc\.(?:yellow|red)\(/g;
 const REASONS =
   /(?<!['.])\b(?:reason|refused|detail)(?::| =)(?: \(\) =>)?(?=\s)|\breturn(?= [`'])/g;
 /** Files whose returned texts are reasons. */
