@@ -34,7 +34,7 @@ export class FigureTable {
   }
 
   /** Adds one row for each system. */
-  addEach({ label, unit }: Measurement, samples: Samples<number>): void {
+  addEach({ label, unit }: Omit<Measurement, 'limit'>, samples: Samples<number>): void {
     for (const [name, values] of samples) this.add({ label: `${label} (${name})`, unit }, values);
   }
 
