@@ -9,7 +9,6 @@ import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-rec
 import { CabinetLogReader } from '../../integrations/event-log/files/cabinet-log-reader.ts';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { BOUND_MS_MAX } from '../../integrations/nats/corridor/time-reference.ts';
-import { corridorName } from '../../integrations/nats/gateway/corridor-member.ts';
 import { runGateway } from '../../integrations/nats/gateway/run-gateway.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -17,7 +16,7 @@ import { livePrinter } from '../../runtime/io/live-output.ts';
 import { stopSignal } from '../../runtime/io/process-io.ts';
 import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { natsOptions } from '../options/nats-options.ts';
+import { corridorName, natsOptions } from '../options/nats-options.ts';
 import {
   districtArgument,
   eventLogOption,

@@ -27,3 +27,9 @@ export const natsOptions = (isNeeded = true): Option[] => [
   new Option('--nats-cert <file>', 'certificate of this client, for TLS'),
   new Option('--nats-cert-key <file>', 'private key of that certificate'),
 ];
+
+/** The name of a corridor. It becomes a part of the names of plans, which have at most 64 letters. */
+export const corridorName = (text: string): string => {
+  if (/^[\w.-]{1,40}$/.test(text)) return text;
+  throw new InvalidArgumentError('It must be 1 to 40 letters, digits, dots, - or _.');
+};

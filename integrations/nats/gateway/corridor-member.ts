@@ -2,10 +2,10 @@
  * Lets a district take part in a corridor: runs the statechart `integrations/nats/corridor/corridor.ts` on the
  * observer of the district, the clock of this host, and the NATS server.
  */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { InvalidArgumentError } from 'commander';
 import { type Actor, createActor } from 'xstate';
 import { daysOf, localTimeIn } from '../../../actors/bus/clock.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -20,12 +20,6 @@ import { subjectsOf, tokenOf } from '../subjects.ts';
 const LOOK_MS = 10_000;
 /** How long `chronyc` may take to answer. In milliseconds. */
 const CHRONY_MS_MAX = 2_000;
-
-/** The name of a corridor. It becomes a part of the names of plans, which have at most 64 letters. */
-export const corridorName = (text: string): string => {
-  if (/^[\w.-]{1,40}$/.test(text)) return text;
-  throw new InvalidArgumentError('It must be 1 to 40 letters, digits, dots, - or _.');
-};
 
 interface MemberOptions {
   readonly corridor: string;
