@@ -13,7 +13,7 @@ const BARRIER = join(ROOT, 'examples/barrier.js');
 
 describe('the example of docs/generated-tests.md', () => {
   test('is fully covered, and yields the tests that the page shows, which pass', async () => {
-    const [origin] = await readMachines(BARRIER, join(ROOT, 'docs'));
+    const [origin] = await readMachines(BARRIER, join(ROOT, 'examples'));
     if (!origin) throw new Error('there is no machine');
     const { name, machine, eventDomain } = origin.subject;
     const { suite, coverage } = generatePaths(name, machine, eventDomain);
