@@ -5,7 +5,7 @@
  * The machine decides what is written when. It has no connection: it emits what is to be written,
  * and hears what became of it.
  */
-import { assign, emit, setup } from 'xstate';
+import { assertEvent, assign, emit, setup } from 'xstate';
 import type { CityEvent } from './messages.ts';
 
 /** Events that wait at most. Beyond, so many of the oldest are lost at once. */
@@ -43,12 +43,14 @@ export const outboxMachine = setup({
   guards: {
     isFull: ({ context }) => isFull(context),
     hasMore: ({ context }) => context.waiting.length > 1,
-    isFirst: ({ context, event }) =>
-      event.type !== 'outbox.add' && event.number === context.waiting[0]?.number,
+    isFirst: ({ context, event }) => {
+      assertEvent(event, 'engine.kept');
+      return event.number === context.waiting[0]?.number;
+    },
   },
   actions: {
     add: assign(({ context, event }) => {
-      if (event.type !== 'outbox.add') return {};
+      assertEvent(event, 'outbox.add');
       const number = context.last + 1;
       const waiting = isFull(context) ? context.waiting.slice(LOST_AT_ONCE) : context.waiting;
       return { last: number, waiting: [...waiting, { number, event: event.event }] };

@@ -32,7 +32,7 @@
  * `contract.changed` gives the other machines the new timing. A delay that has already started ends
  * as it began.
  */
-import { assign, emit, enqueueActions, not, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Emitted, Fact, FactAs, Only } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { type ContractState, changesBetween } from '../../protocol/cluster/timing-change.ts';
@@ -130,10 +130,18 @@ export const contractMachine = setup({
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
     mustReportReady: ({ context }) => isToTell(context),
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
-    isCheck: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
-    isWritten: ({ event }) => event.type === 'storage.written' && event.owner === 'contract',
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+    isCheck: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
+    isWritten: ({ event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'contract';
+    },
     hasPendingChange: ({ context }) => pendingChange(context) !== undefined,
   },
   actions: {
@@ -142,11 +150,12 @@ export const contractMachine = setup({
      * machines must know it.
      */
     announceStored: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'genesis.formed') return;
+      assertEvent(event, 'genesis.formed');
       enqueue.assign({ group: event.group });
       if (context.known) enqueue.emit(changeFact(context.known, context.filed));
     }),
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = stateAfter(context.state, event);
       if (state === context.state) return;
       enqueue.assign({ state });
@@ -164,14 +173,15 @@ export const contractMachine = setup({
         removes: [],
       });
     }),
-    noteWritten: assign(({ event }) =>
-      event.type === 'storage.written' ? { written: event.ticket } : {},
-    ),
+    noteWritten: assign(({ event }) => {
+      assertEvent(event, 'storage.written');
+      return { written: event.ticket };
+    }),
     notePeer: assign(({ context, event }) => {
+      assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         return { peers: withPair(context.peers, event.peer, event.store) };
       }
-      if (event.type !== 'membership.left') return {};
       return { peers: withoutPair(context.peers, event.peer) };
     }),
     proposeReady: emit(({ context: { id: node, store, state } }) =>

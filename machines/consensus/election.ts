@@ -20,7 +20,7 @@
  *   time for that is over, the one with the most entries. Choosing by the last heartbeats alone
  *   would, under load, pick a voter that lacks the last entries and cannot win.
  */
-import { and, assign, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -107,65 +107,93 @@ export const electionMachine = setup({
      */
     mayStand: ({ context }) => isVoter(context) || isVoter({ ...context, voters: context.former }),
     hasMajority: ({ context }) => isMajority(context.granted.length, context),
-    isFromLeader: ({ context, event }) =>
-      (event.type === 'replica.prepare' ||
-        (event.type === 'detector.beat' && event.leader === event.from)) &&
-      event.from !== context.id &&
-      (event.term > context.term ||
-        // A term has one leader, so another node that claims to lead it is wrong or lying.
-        (event.term === context.term && [event.from, null].includes(context.leader))),
-    isFromMyLeader: ({ context, event }) =>
-      'from' in event &&
-      event.from === context.leader &&
-      'term' in event &&
-      event.term === context.term &&
-      (event.type !== 'detector.beat' || event.leader === event.from),
+    isFromLeader: ({ context, event }) => {
+      assertEvent(event, ['detector.beat', 'replica.prepare']);
+      return (
+        (event.type !== 'detector.beat' || event.leader === event.from) &&
+        event.from !== context.id &&
+        (event.term > context.term ||
+          // A term has one leader, so another node that claims to lead it is wrong or lying.
+          (event.term === context.term && [event.from, null].includes(context.leader)))
+      );
+    },
+    isFromMyLeader: ({ context, event }) => {
+      assertEvent(event, ['detector.beat', 'replica.prepare']);
+      return (
+        event.from === context.leader &&
+        event.term === context.term &&
+        (event.type !== 'detector.beat' || event.leader === event.from)
+      );
+    },
     /** The leader of this term reports, in its heartbeat, that it no longer leads. */
-    hasResigned: ({ context, event }) =>
-      event.type === 'detector.beat' &&
-      event.from === context.leader &&
-      event.term === context.term &&
-      event.leader !== event.from,
+    hasResigned: ({ context, event }) => {
+      assertEvent(event, 'detector.beat');
+      return (
+        event.from === context.leader && event.term === context.term && event.leader !== event.from
+      );
+    },
     /**
      * Whether the event shows that a newer term exists. A granted poll only names a term that may
      * come.
      */
-    isNewer: ({ context, event }) =>
-      'term' in event &&
-      event.term > context.term &&
-      !(event.type === 'election.lean' && event.granted),
-    isAboutLeader: ({ context, event }) => 'peer' in event && event.peer === context.leader,
-    isWritten: ({ context, event }) =>
-      event.type === 'storage.written' &&
-      event.owner === 'election' &&
-      event.ticket === context.ticket,
+    isNewer: ({ context, event }) => {
+      assertEvent(event, [
+        'detector.beat',
+        'election.claim',
+        'election.lean',
+        'election.vote',
+        'replica.appended',
+        'replica.prepare',
+      ]);
+      return event.term > context.term && !(event.type === 'election.lean' && event.granted);
+    },
+    isAboutLeader: ({ context, event }) => {
+      assertEvent(event, ['detector.suspected', 'membership.left']);
+      return event.peer === context.leader;
+    },
+    isWritten: ({ context, event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'election' && event.ticket === context.ticket;
+    },
     /** Whether term and log allow a vote for this claim. */
-    isEligible: ({ context, event }) =>
-      event.type === 'election.claim' &&
-      event.from !== context.id &&
-      isUpToDate(event, context) &&
-      (event.term > context.term || (event.term === context.term && context.votedFor === null)),
-    isRepeated: ({ context, event }) =>
-      event.type === 'election.claim' &&
-      event.term === context.term &&
-      event.from === context.votedFor,
-    isTransfer: ({ event }) => event.type === 'election.claim' && event.transfer,
-    isOther: ({ context, event }) => 'from' in event && event.from !== context.id,
+    isEligible: ({ context, event }) => {
+      assertEvent(event, 'election.claim');
+      return (
+        event.from !== context.id &&
+        isUpToDate(event, context) &&
+        (event.term > context.term || (event.term === context.term && context.votedFor === null))
+      );
+    },
+    isRepeated: ({ context, event }) => {
+      assertEvent(event, 'election.claim');
+      return event.term === context.term && event.from === context.votedFor;
+    },
+    isTransfer: ({ event }) => {
+      assertEvent(event, 'election.claim');
+      return event.transfer;
+    },
+    isOther: ({ context, event }) => {
+      assertEvent(event, 'election.claim');
+      return event.from !== context.id;
+    },
     isClaimStillGood: ({ context }) =>
       context.claim !== null &&
       context.claim.term === context.term &&
       isUpToDate(context.claim, context),
     /** The log of the refusing voter is ahead, so that voter has to stand. */
-    isAhead: ({ context, event }) =>
-      (event.type === 'election.lean' || event.type === 'election.vote') &&
-      !event.granted &&
-      !isUpToDate(context, event),
-    isGrant: ({ context, event }) =>
-      (event.type === 'election.lean' || event.type === 'election.vote') &&
-      event.granted &&
-      event.term === context.term + (event.type === 'election.lean' ? 1 : 0) &&
-      !context.granted.includes(event.from) &&
-      context.voters.some(({ node, store }) => node === event.from && store === event.store),
+    isAhead: ({ context, event }) => {
+      assertEvent(event, 'election.lean');
+      return !event.granted && !isUpToDate(context, event);
+    },
+    isGrant: ({ context, event }) => {
+      assertEvent(event, ['election.lean', 'election.vote']);
+      return (
+        event.granted &&
+        event.term === context.term + (event.type === 'election.lean' ? 1 : 0) &&
+        !context.granted.includes(event.from) &&
+        context.voters.some(({ node, store }) => node === event.from && store === event.store)
+      );
+    },
     hasQuorum: ({ context, event }) => {
       const { voters, id, store } = context;
       const heard = voters.filter(
@@ -175,9 +203,14 @@ export const electionMachine = setup({
       );
       return isMajority(heard.length, context);
     },
-    isQuorumCheck: ({ event }) => event.type === 'clock.due' && event.id === 'election:quorum',
-    isForMyTerm: ({ context, event }) =>
-      event.type === 'election.handover' && event.term === context.term,
+    isQuorumCheck: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'election:quorum';
+    },
+    isForMyTerm: ({ context, event }) => {
+      assertEvent(event, 'election.handover');
+      return event.term === context.term;
+    },
   },
   actions: {
     /** Announces the stored term, so that the replica acknowledges nothing older. */
@@ -186,20 +219,29 @@ export const electionMachine = setup({
     }),
     /** Enters the term of the event. The vote of the former term no longer counts. */
     advance: enqueueActions(({ context, event, enqueue }) => {
-      if (!('term' in event) || event.term <= context.term) return;
+      assertEvent(event, [
+        'detector.beat',
+        'election.claim',
+        'election.lean',
+        'election.vote',
+        'replica.appended',
+        'replica.prepare',
+      ]);
+      if (event.term <= context.term) return;
       enqueue.assign({ term: event.term, votedFor: null, leader: null, claim: null });
       enqueue.emit({ type: 'election.advanced', term: event.term });
     }),
-    noteVoters: assign(({ event }) =>
-      event.type === 'replica.configured'
-        ? { voters: event.voters, former: event.former ?? [] }
-        : {},
-    ),
-    noteLogEnd: assign(({ event }) =>
-      event.type === 'replica.appended' ? { lastTerm: event.term, lastIndex: event.index } : {},
-    ),
+    noteVoters: assign(({ event }) => {
+      assertEvent(event, 'replica.configured');
+      return { voters: event.voters, former: event.former ?? [] };
+    }),
+    noteLogEnd: assign(({ event }) => {
+      assertEvent(event, 'replica.appended');
+      return { lastTerm: event.term, lastIndex: event.index };
+    }),
     noteLeader: enqueueActions(({ context, event, enqueue }) => {
-      if (!('from' in event) || context.leader === event.from) return;
+      assertEvent(event, ['detector.beat', 'replica.prepare']);
+      if (context.leader === event.from) return;
       enqueue.assign({ leader: event.from, lost: null, attempt: 0, refusedPoll: null });
       enqueue.emit({ type: 'election.elected', leader: event.from, term: context.term });
     }),
@@ -224,13 +266,15 @@ export const electionMachine = setup({
     }),
     countAttempt: assign({ attempt: ({ context }) => context.attempt + 1 }),
     refusePoll: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.poll' || event.from === context.id) return;
+      assertEvent(event, 'election.poll');
+      if (event.from === context.id) return;
       const { from, term } = event;
       enqueue.assign({ refusedPoll: { from, term, ...logEnd(event) } });
       enqueue.emit(reply(context, { type: 'election.lean', to: from, granted: false }));
     }),
     answerPoll: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.poll' || event.from === context.id) return;
+      assertEvent(event, 'election.poll');
+      if (event.from === context.id) return;
       const granted = event.term > context.term && isUpToDate(event, context);
       const { term } = granted ? event : context;
       enqueue.emit(reply(context, { type: 'election.lean', to: event.from, term, granted }));
@@ -272,12 +316,13 @@ export const electionMachine = setup({
         },
       });
     }),
-    count: assign(({ context, event }) =>
-      'from' in event ? { granted: [...context.granted, event.from].sort() } : {},
-    ),
+    count: assign(({ context, event }) => {
+      assertEvent(event, ['election.lean', 'election.vote']);
+      return { granted: [...context.granted, event.from].sort() };
+    }),
     /** Requests the write of the vote. The vote is sent only when the write is done. */
     promiseVote: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.claim') return;
+      assertEvent(event, 'election.claim');
       const { from, term } = event;
       const ticket = context.ticket + 1;
       enqueue.assign({ votedFor: from, ticket, claim: { from, term, ...logEnd(event) } });
@@ -290,7 +335,8 @@ export const electionMachine = setup({
       enqueue.emit(reply(context, { type: 'election.vote', to, granted: true }));
     }),
     answerClaim: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.claim' || event.from === context.id) return;
+      assertEvent(event, 'election.claim');
+      if (event.from === context.id) return;
       // While the vote is being written, `claim` is set and nothing is granted yet.
       const isCast = context.votedFor === event.from && context.claim === null;
       const granted = event.term === context.term && isCast;
@@ -301,7 +347,8 @@ export const electionMachine = setup({
       enqueue.emit({ type: 'election.elected', leader: context.id, term: context.term });
     }),
     noteFollower: assign(({ context, event }) => {
-      if (event.type !== 'detector.beat' || event.leader !== context.id) return {};
+      assertEvent(event, 'detector.beat');
+      if (event.leader !== context.id) return {};
       if (event.term !== context.term) return {};
       const { from, at: heardAt, store, index } = event;
       return { followers: { ...context.followers, [from]: { at: heardAt, store, index } } };
@@ -314,7 +361,7 @@ export const electionMachine = setup({
      * Asks one voter to stand at once: one that still follows and has all entries, if there is one.
      */
     handOver: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'replica.drained') return;
+      assertEvent(event, 'replica.drained');
       const to = successorOf(context, event.holders, event.at);
       if (to === undefined) return;
       const message = { type: 'election.handover' as const, term: context.term };

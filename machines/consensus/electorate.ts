@@ -7,7 +7,7 @@
  * losses than with one voter less. Three voters stay three when one is dead, so that a cluster
  * never comes to depend on a single disk. The decision is `nextChange`, a pure function.
  */
-import { assign, emit, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
 import {
   type Command,
@@ -109,17 +109,22 @@ const WAKE = 'electorate:look';
 export const electorateMachine = setup({
   types: {} as { input: ElectorateInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
-    isCheck: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+    isCheck: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
   },
   actions: {
     notePeer: assign(({ context, event }) => {
+      assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         const { peer, store, at: sinceAt } = event;
         return { peers: withPair(context.peers, peer, { store, sinceAt, standing: 'here' }) };
       }
-      if (event.type !== 'membership.left') return {};
       const { peer, how, at: sinceAt } = event;
       const known = valueAt(context.peers, peer);
       if (!known || how === 'restarted') return { peers: withoutPair(context.peers, peer) };
@@ -127,13 +132,15 @@ export const electorateMachine = setup({
       return { peers: withPair(context.peers, peer, { ...known, sinceAt, standing }) };
     }),
     applyEntry: assign(({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = stateAfter(context.state, event);
-      if (event.type !== 'replica.committed') return { state };
+      if (event.type === 'replica.restored') return { state };
       return { state, dismissed: dismissedAfter(context.dismissed, event.command) };
     }),
-    noteVoters: assign(({ event }) =>
-      event.type === 'replica.configured' ? { voters: event.voters } : {},
-    ),
+    noteVoters: assign(({ event }) => {
+      assertEvent(event, 'replica.configured');
+      return { voters: event.voters };
+    }),
     scheduleCheck: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
       id: WAKE,

@@ -37,7 +37,7 @@
  * Rejected: a lease renewed by every heartbeat, which would make safety depend on the failure
  * detector's traffic; a lease that keeps voters from voting, which would delay every failover.
  */
-import { and, assign, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
   ALL,
   type AskRead,
@@ -156,8 +156,10 @@ const noWaitingReads = { waiting: [], granted: [], rounds: 0 };
 export const leaseMachine = setup({
   types: {} as { input: LeaseInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
     isBarred: ({ context, event }) => reasonToWait(context, event.at) !== undefined,
     isHeld: ({ context, event }) => context.untilMs !== null && event.at < context.untilMs,
     isFull: ({ context }) => context.waiting.length >= READS_MAX,
@@ -165,13 +167,18 @@ export const leaseMachine = setup({
      * Only in exactly this term: in a later one, this node may already have voted for another
      * leader.
      */
-    mayGrant: ({ context, event }) =>
-      event.type === 'lease.renew' && event.term === context.term && isVoter(context),
-    isGrant: ({ context, event }) =>
-      event.type === 'lease.grant' &&
-      event.term === context.term &&
-      event.round === context.round &&
-      !includesVoter(context.granted, { node: event.from, store: event.store }),
+    mayGrant: ({ context, event }) => {
+      assertEvent(event, 'lease.renew');
+      return event.term === context.term && isVoter(context);
+    },
+    isGrant: ({ context, event }) => {
+      assertEvent(event, 'lease.grant');
+      return (
+        event.term === context.term &&
+        event.round === context.round &&
+        !includesVoter(context.granted, { node: event.from, store: event.store })
+      );
+    },
     /**
      * A majority must have granted in time: one that is complete only after the end of the lease
      * has won nothing.
@@ -181,28 +188,32 @@ export const leaseMachine = setup({
       const count = voters.filter((voter) => includesVoter(granted, voter)).length;
       return isMajority(count, context) && event.at < sentAt + timing.leaseMs;
     },
-    isRoundOver: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
+    isRoundOver: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
     mayTryAgain: ({ context }) => context.rounds < ROUNDS_MAX,
   },
   actions: {
-    noteTerm: assign(({ context, event }) =>
-      event.type === 'election.advanced' && event.term > context.term
-        ? { term: event.term, leader: null }
-        : {},
-    ),
-    noteLeader: assign(({ event }) =>
-      event.type === 'election.elected' ? { leader: event.leader, term: event.term } : {},
-    ),
+    noteTerm: assign(({ context, event }) => {
+      assertEvent(event, 'election.advanced');
+      return event.term > context.term ? { term: event.term, leader: null } : {};
+    }),
+    noteLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader, term: event.term };
+    }),
     noteCommit: assign(({ context, event }) => {
-      if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return {};
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const longest = longestBy(context.longest, event);
       const moreMs = formerLeaseMs(longest) - formerLeaseMs(context.longest);
       const barredUntilMs = context.barredUntilMs + moreMs;
       return { commit: { index: event.index, term: event.term }, longest, barredUntilMs };
     }),
-    noteVoters: assign(({ event }) =>
-      event.type === 'replica.configured' ? { voters: event.voters } : {},
-    ),
+    noteVoters: assign(({ event }) => {
+      assertEvent(event, 'replica.configured');
+      return { voters: event.voters };
+    }),
     takeOffice: assign(({ context, event }) => ({
       barredUntilMs: event.at + formerLeaseMs(context.longest),
     })),
@@ -213,22 +224,24 @@ export const leaseMachine = setup({
         enqueue.emit(rejectRead(read, 'this node leads no longer'));
     }),
     rejectAsFollower: enqueueActions(({ context: { leader, id }, event, enqueue }) => {
-      if (event.type !== 'lease.ask') return;
+      assertEvent(event, 'lease.ask');
       const isKnown = leader !== null && leader !== id;
       enqueue.emit(rejectRead(event, isKnown ? `${leader} leads` : 'no leader is known'));
     }),
     rejectBarred: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type === 'lease.ask')
-        enqueue.emit(rejectRead(event, reasonToWait(context, event.at) ?? ''));
+      assertEvent(event, 'lease.ask');
+      enqueue.emit(rejectRead(event, reasonToWait(context, event.at) ?? ''));
     }),
     rejectFull: enqueueActions(({ event, enqueue }) => {
-      if (event.type === 'lease.ask') enqueue.emit(rejectRead(event, 'too many reads are waiting'));
+      assertEvent(event, 'lease.ask');
+      enqueue.emit(rejectRead(event, 'too many reads are waiting'));
     }),
     answerRead: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type === 'lease.ask') enqueue.emit(answerRead(event, context));
+      assertEvent(event, 'lease.ask');
+      enqueue.emit(answerRead(event, context));
     }),
     queueRead: assign(({ context, event }) => {
-      if (event.type !== 'lease.ask') return {};
+      assertEvent(event, 'lease.ask');
       const { owner, ticket } = event;
       return { waiting: [...context.waiting, { owner, ticket }] };
     }),
@@ -246,13 +259,13 @@ export const leaseMachine = setup({
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
     grant: enqueueActions(({ context: { store }, event, enqueue }) => {
-      if (event.type !== 'lease.renew') return;
+      assertEvent(event, 'lease.renew');
       const { from: to, term, round } = event;
       const message = { type: 'lease.grant' as const, term, round, store };
       enqueue.emit({ type: 'wire.send', to, message });
     }),
     count: assign(({ context, event }) => {
-      if (event.type !== 'lease.grant') return {};
+      assertEvent(event, 'lease.grant');
       const { from: node, store } = event;
       return { granted: [...context.granted, { node, store }].sort(byNode) };
     }),

@@ -20,7 +20,7 @@
  *   when one voter has acknowledged all of them, or after half of the time that membership waits
  *   for it.
  */
-import { and, assign, emit, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Ask, Emitted, FactAs, HeardAs, Stamped } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
@@ -114,8 +114,7 @@ const step = (transition: (replica: Replica, event: Events) => Step) =>
     },
   );
 
-const withDurable = (replica: Replica, event: Events): Replica => {
-  if (event.type !== 'storage.written') return replica;
+const withDurable = (replica: Replica, event: FactAs<'storage.written'>): Replica => {
   const done = replica.writes.filter(({ ticket }) => ticket <= event.ticket);
   return {
     ...replica,
@@ -174,36 +173,55 @@ export const replicaMachine = setup({
     drain: ({ context }) => context.timing.probeTimeoutMs / 2,
   },
   guards: {
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
     /** The term is over: this replica has received a newer one since. */
-    isStale: ({ context, event }) => event.type === 'election.elected' && event.term < context.term,
+    isStale: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.term < context.term;
+    },
     /** A node that joins an existing cluster has no state until it has the snapshot. */
-    isJoining: ({ context, event }) =>
-      event.type === 'genesis.formed' && !hasBase(context) && !event.voters,
+    isJoining: ({ context, event }) => {
+      assertEvent(event, 'genesis.formed');
+      return !hasBase(context) && !event.voters;
+    },
     hasBase: ({ context }) => hasBase(context),
     /** Whether a leader's heartbeat carries anything new. Most do not. */
-    isNews: ({ context: { term, leader, commit, matched }, event }) =>
-      event.type === 'detector.beat' &&
-      event.leader === event.from &&
-      (event.term > term ||
-        (event.term === term &&
-          (event.from !== leader || event.commit > commit || event.index > matched))),
-    isCurrent: ({ context, event }) => 'term' in event && event.term === context.term,
-    isWritten: ({ event }) => event.type === 'storage.written' && event.owner === 'replica',
-    isBehindLog: ({ context, event }) =>
-      event.type === 'replica.chunk' && event.index > context.commit,
+    isNews: ({ context: { term, leader, commit, matched }, event }) => {
+      assertEvent(event, 'detector.beat');
+      return (
+        event.leader === event.from &&
+        (event.term > term ||
+          (event.term === term &&
+            (event.from !== leader || event.commit > commit || event.index > matched)))
+      );
+    },
+    isCurrent: ({ context, event }) => {
+      assertEvent(event, ['replica.ack', 'replica.nack']);
+      return event.term === context.term;
+    },
+    isWritten: ({ event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'replica';
+    },
+    isBehindLog: ({ context, event }) => {
+      assertEvent(event, 'replica.chunk');
+      return event.index > context.commit;
+    },
     /** Any other node could send an invented state. */
-    isOfLeader: ({ context, event }) =>
-      event.type === 'replica.chunk' &&
-      event.from === context.leader &&
-      event.term === context.term,
+    isOfLeader: ({ context, event }) => {
+      assertEvent(event, 'replica.chunk');
+      return event.from === context.leader && event.term === context.term;
+    },
     isDrained: ({ context }) => isDrained(context),
     isWhole: ({ context }) => context.fetched.text === '' && hasBase(context),
   },
   actions: {
     adoptFoundingState: assign(({ context: { base }, event }) => {
-      const founded = event.type === 'genesis.formed' ? (event.voters ?? []) : [];
+      assertEvent(event, 'genesis.formed');
+      const founded = event.voters ?? [];
       const state = base.state.voters.length > 0 ? base.state : initialState(founded);
       return { base: { ...base, state }, state };
     }),
@@ -219,59 +237,66 @@ export const replicaMachine = setup({
       });
       for (const emitted of configurationEvents(context)) enqueue.emit(emitted);
     }),
-    openTerm: step((replica, event) =>
-      event.type === 'election.elected' ? openTerm(replica, event.term) : unchanged(replica),
-    ),
+    openTerm: step((replica, event) => {
+      assertEvent(event, 'election.elected');
+      return openTerm(replica, event.term);
+    }),
     /** Writes waiting entries although they are not sent: a log on disk has no gaps. */
     writeUnsent: step((replica) => writeUnsent(replica)),
-    followLeader: step((replica, event) =>
-      event.type === 'election.elected'
-        ? { next: followLeader(replica, event.term, event.leader), emits: [] }
-        : unchanged(replica),
-    ),
-    appendEntries: step((replica, event) =>
-      event.type === 'replica.prepare'
-        ? noticeLoss(replica, event, appendEntries(replica, event))
-        : unchanged(replica),
-    ),
-    noteLeaderBeat: step((replica, event) =>
-      event.type === 'detector.beat' ? noteLeaderBeat(replica, event) : unchanged(replica),
-    ),
-    noteFollowerBeat: step((replica, event) =>
-      event.type === 'detector.beat' ? noteFollowerBeat(replica, event) : unchanged(replica),
-    ),
-    noteAck: step((replica, event) =>
-      event.type === 'replica.ack' ? noteAck(replica, event) : unchanged(replica),
-    ),
+    followLeader: step((replica, event) => {
+      assertEvent(event, 'election.elected');
+      return { next: followLeader(replica, event.term, event.leader), emits: [] };
+    }),
+    appendEntries: step((replica, event) => {
+      assertEvent(event, 'replica.prepare');
+      return noticeLoss(replica, event, appendEntries(replica, event));
+    }),
+    noteLeaderBeat: step((replica, event) => {
+      assertEvent(event, 'detector.beat');
+      return noteLeaderBeat(replica, event);
+    }),
+    noteFollowerBeat: step((replica, event) => {
+      assertEvent(event, 'detector.beat');
+      return noteFollowerBeat(replica, event);
+    }),
+    noteAck: step((replica, event) => {
+      assertEvent(event, 'replica.ack');
+      return noteAck(replica, event);
+    }),
     resend: step((replica, event) => {
-      if (event.type !== 'replica.nack') return unchanged(replica);
+      assertEvent(event, 'replica.nack');
       const { from, index, lost } = event;
       if (lost === undefined) return resendAfter(replica, from, index);
       return { next: replica, emits: [lossReport(lost, from, replica.id)] };
     }),
-    sendChunk: step((replica, event) =>
-      event.type === 'replica.fetch' ? sendChunk(replica, event.from, event) : unchanged(replica),
-    ),
+    sendChunk: step((replica, event) => {
+      assertEvent(event, 'replica.fetch');
+      return sendChunk(replica, event.from, event);
+    }),
     fetchSnapshot: step((replica) => fetchSnapshot(replica)),
     dropPartialSnapshot: step((replica) => unchanged(dropPartialSnapshot(replica))),
-    receiveChunk: step((replica, event) =>
-      event.type === 'replica.chunk' ? receiveChunk(replica, event) : unchanged(replica),
-    ),
-    noteDurable: step((replica, event) => ({ next: withDurable(replica, event), emits: [] })),
+    receiveChunk: step((replica, event) => {
+      assertEvent(event, 'replica.chunk');
+      return receiveChunk(replica, event);
+    }),
+    noteDurable: step((replica, event) => {
+      assertEvent(event, 'storage.written');
+      return { next: withDurable(replica, event), emits: [] };
+    }),
     noteWritten: step((replica) => noteWritten(replica)),
     acknowledge: step((replica) => acknowledge(replica)),
     propose: step((replica, event) => {
-      if (event.type !== 'replica.propose' && event.type !== 'replica.request')
-        return unchanged(replica);
+      assertEvent(event, ['replica.propose', 'replica.request']);
       const { next, verdict } = propose(replica, event.command);
       const flushed = flush(next);
       return { next: flushed.next, emits: [...flushed.emits, ...answerRequest(event, verdict)] };
     }),
-    forward: step((replica, event) =>
-      event.type === 'replica.request' ? forwardRequest(replica, event) : unchanged(replica),
-    ),
+    forward: step((replica, event) => {
+      assertEvent(event, 'replica.request');
+      return forwardRequest(replica, event);
+    }),
     forwardAnswer: step((replica, event) => {
-      if (event.type !== 'replica.answer') return unchanged(replica);
+      assertEvent(event, 'replica.answer');
       const asked = replica.asked.find(({ sent }) => sent === event.ticket);
       if (!asked) return unchanged(replica);
       const { owner, ticket } = asked;
@@ -287,19 +312,19 @@ export const replicaMachine = setup({
       type: 'replica.drained' as const,
       holders: holdersOf(context),
     })),
-    rejectAsFollower: step((replica, event) =>
-      event.type === 'replica.propose' || event.type === 'replica.request'
-        ? {
-            next: replica,
-            emits: answerRequest(event, { problems: ['this node does not lead'], transient: true }),
-          }
-        : unchanged(replica),
-    ),
-    advance: step((replica, event) =>
-      event.type === 'election.advanced' && event.term > replica.term
+    rejectAsFollower: step((replica, event) => {
+      assertEvent(event, ['replica.propose', 'replica.request']);
+      return {
+        next: replica,
+        emits: answerRequest(event, { problems: ['this node does not lead'], transient: true }),
+      };
+    }),
+    advance: step((replica, event) => {
+      assertEvent(event, 'election.advanced');
+      return event.term > replica.term
         ? unchanged({ ...replica, term: event.term, leader: null, matched: replica.commit })
-        : unchanged(replica),
-    ),
+        : unchanged(replica);
+    }),
   },
 }).createMachine({
   id: 'replica',

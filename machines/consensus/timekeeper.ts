@@ -25,7 +25,7 @@
  * need a promise on each node's disk and a second kind of timer for the same bound; the failure
  * detector's view, which shows who is suspected and not where a node was.
  */
-import { and, assign, emit, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate, type Sample, withEstimate } from './clock-estimate.ts';
@@ -109,33 +109,42 @@ const syncedFacts = ({ estimates, timing }: Context, nowMs: number): Emitted[] =
 export const timekeeperMachine = setup({
   types: {} as { input: TimekeeperInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
-    isDue: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+    isDue: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
     /**
      * From the leader, to a question of this clock: that of an earlier incarnation started at
      * another time.
      */
-    isCurrent: ({ context, event }) =>
-      event.type === 'timekeeper.tell' &&
-      context.asked.includes(event.sentMs) &&
-      (context.voidMs === null || event.sentMs > context.voidMs) &&
-      event.term === context.term &&
-      event.from === context.leader &&
-      event.life === context.incarnation &&
-      event.sentMs <= event.at,
-    contradicts: ({ context, event }) =>
-      event.type === 'timekeeper.tell' && contradicts(context, event),
+    isCurrent: ({ context, event }) => {
+      assertEvent(event, 'timekeeper.tell');
+      return (
+        context.asked.includes(event.sentMs) &&
+        (context.voidMs === null || event.sentMs > context.voidMs) &&
+        event.term === context.term &&
+        event.from === context.leader &&
+        event.life === context.incarnation &&
+        event.sentMs <= event.at
+      );
+    },
+    contradicts: ({ context, event }) => {
+      assertEvent(event, 'timekeeper.tell');
+      return contradicts(context, event);
+    },
   },
   actions: {
-    noteLeader: assign(({ event }) =>
-      event.type === 'election.elected'
-        ? { leader: event.leader, term: event.term, asked: [], samples: [], heardMs: null }
-        : {},
-    ),
+    noteLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader, term: event.term, asked: [], samples: [], heardMs: null };
+    }),
     /** Our own clock is the timescale. It continues from the last one that is known. */
     keepTimescale: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.elected') return;
+      assertEvent(event, 'election.elected');
       const { estimates, timing } = context;
       const { term, at } = event;
       const before = estimates.at(-1);
@@ -164,7 +173,7 @@ export const timekeeperMachine = setup({
       atMs: event.at + context.timing.timeSyncMs / (context.samples.length < 3 ? 10 : 1),
     })),
     answerQuestion: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'timekeeper.ask') return;
+      assertEvent(event, 'timekeeper.ask');
       const { term } = context;
       const groupMs = event.at + (context.estimates.at(-1)?.offsetMs ?? 0);
       const message = {
@@ -180,7 +189,7 @@ export const timekeeperMachine = setup({
       enqueue.emit({ type: 'timekeeper.present', peer, term, sinceMs: heard.groupMs });
     }),
     takeSample: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'timekeeper.tell') return;
+      assertEvent(event, 'timekeeper.tell');
       const next = learn(context, event);
       enqueue.assign(next);
       for (const said of syncedFacts({ ...context, ...next }, event.at)) enqueue.emit(said);

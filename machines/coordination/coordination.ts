@@ -17,7 +17,7 @@
  * was committed last. The time of day comes from a wall clock, because hours in the district file
  * mean that one; it decides only which plan is proposed.
  */
-import { assign, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { FiledPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -92,15 +92,17 @@ export const coordinationMachine = setup({
   types: {} as { input: CoordinationInput; context: Context; events: Events; emitted: Emitted },
   delays: { gather: ({ context }) => context.timing.retryMs, review: REVIEW_MS },
   guards: {
-    isSelf: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id,
-    opensOwnTerm: ({ context, event }) =>
-      event.type === 'replica.committed' &&
-      event.command.kind === 'term.open' &&
-      event.term === context.term,
+    isSelf: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+    opensOwnTerm: ({ context, event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'term.open' && event.term === context.term;
+    },
     /** The intersections have changed, and the plan in force does not cover them. */
     leavesUnplanned: ({ context, event }) => {
-      if (event.type !== 'replica.committed') return false;
+      assertEvent(event, 'replica.committed');
       const { kind } = event.command;
       if (kind !== 'district.admit' && kind !== 'district.dismiss') return false;
       const state = stateAfter(context.state, event);
@@ -108,23 +110,31 @@ export const coordinationMachine = setup({
     },
     isUnplanned: ({ context: { state } }) => !covers(state.plan, state),
     /** The proposal is in the log, and stays there as long as this node leads. */
-    isAccepted: ({ context, event }) =>
-      event.type === 'replica.answered' &&
-      event.owner === 'coordination' &&
-      event.ticket === context.count &&
-      event.problems.length === 0,
-    adoptsPlan: ({ event }) =>
-      event.type === 'replica.committed' && event.command.kind === 'plan.adopt',
+    isAccepted: ({ context, event }) => {
+      assertEvent(event, 'replica.answered');
+      return (
+        event.owner === 'coordination' &&
+        event.ticket === context.count &&
+        event.problems.length === 0
+      );
+    },
+    adoptsPlan: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'plan.adopt';
+    },
     /** An operator leaves the choice to the leader again. */
-    releasesPlan: ({ event }) =>
-      event.type === 'replica.committed' &&
-      event.command.kind === 'plan.adopt' &&
-      isReleased(event.command.plan),
-    isTimedChangeDue: ({ context, event }) =>
-      event.type === 'clock.told' && isTimedChangeDue({ ...context, ...timeOf(event) }),
+    releasesPlan: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'plan.adopt' && isReleased(event.command.plan);
+    },
+    isTimedChangeDue: ({ context, event }) => {
+      assertEvent(event, 'clock.told');
+      return isTimedChangeDue({ ...context, ...timeOf(event) });
+    },
   },
   actions: {
     applyEntry: assign(({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = stateAfter(context.state, event);
       const isRetimed = state.timetable !== context.state.timetable;
       return {
@@ -134,13 +144,17 @@ export const coordinationMachine = setup({
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
       };
     }),
-    noteTerm: assign(({ event }) =>
-      event.type === 'election.elected' ? { term: event.term, count: 0, reports: [] } : {},
-    ),
-    noteTimeOfDay: assign(({ event }) => (event.type === 'clock.told' ? timeOf(event) : {})),
+    noteTerm: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { term: event.term, count: 0, reports: [] };
+    }),
+    noteTimeOfDay: assign(({ event }) => {
+      assertEvent(event, 'clock.told');
+      return timeOf(event);
+    }),
     /** Only nodes that serve an intersection may report its traffic. */
     noteFlows: assign(({ context, event }) => {
-      if (event.type !== 'arrivals.tell' && event.type !== 'arrivals.counted') return {};
+      assertEvent(event, ['arrivals.tell', 'arrivals.counted']);
       const { intersection, flows, at: atMs } = event;
       const node = event.type === 'arrivals.tell' ? event.from : context.id;
       if (!servesAt(context.state, node, intersection)) return {};

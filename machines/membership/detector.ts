@@ -30,7 +30,7 @@
  * (Dadgar, Phillips, Currey, DSN 2018); here the sign is a late timer. Every suspicion states its
  * reason.
  */
-import { assign, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
   ALL,
   type Emitted,
@@ -87,9 +87,14 @@ export interface Context extends DetectorInput, MonitoringState {
   readonly commit: number;
 }
 
-type Sign = HeardAs<
-  'detector.beat' | 'detector.pulse' | 'detector.alive' | 'detector.probe' | 'detector.vouch'
->;
+type Sign = HeardAs<(typeof SIGNS_OF_LIFE)[number]>;
+const SIGNS_OF_LIFE = [
+  'detector.beat',
+  'detector.pulse',
+  'detector.probe',
+  'detector.alive',
+  'detector.vouch',
+] as const;
 export type Events =
   | Sign
   | HeardAs<'detector.ask' | 'detector.obituary'>
@@ -101,10 +106,8 @@ export type Events =
 /** The peer that this event shows to be running, if that incarnation of it is watched. */
 const watchedIn = (
   { peers }: Context,
-  event: Events,
+  event: Sign,
 ): { readonly peer: string; readonly watched: MonitoredPeer } | undefined => {
-  if (!('from' in event) || event.type === 'detector.ask') return undefined;
-  if (event.type === 'detector.obituary') return undefined;
   const isVouched = event.type === 'detector.vouch';
   const peer = isVouched ? event.peer : event.from;
   const watched = lookUp(peers, peer);
@@ -190,10 +193,18 @@ export const detectorMachine = setup({
   types: {} as { input: DetectorInput; context: Context; events: Events; emitted: Emitted },
   delays: { beat: ({ context }) => context.timing.beatMs },
   guards: {
-    isCheckDue: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
-    isWatched: ({ context, event }) => watchedIn(context, event) !== undefined,
-    isSuspected: ({ context, event }) =>
-      watchedIn(context, event)?.watched.standing === 'suspected',
+    isCheckDue: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
+    isWatched: ({ context, event }) => {
+      assertEvent(event, ['detector.beat', 'detector.pulse']);
+      return watchedIn(context, event) !== undefined;
+    },
+    isSuspected: ({ context, event }) => {
+      assertEvent(event, SIGNS_OF_LIFE);
+      return watchedIn(context, event)?.watched.standing === 'suspected';
+    },
     /** In a large view, only the leader's multicast tells all nodes that it steps down. */
     mustResign: ({ context }) => context.leader === context.id && !isSmall(context.ring),
   },
@@ -216,7 +227,7 @@ export const detectorMachine = setup({
       enqueue.emit(heartbeatTo(ALL, { ...context, leader: null }));
     }),
     addPeer: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.joined') return;
+      assertEvent(event, 'membership.joined');
       const { peer, peerIncarnation, at: now } = event;
       const ring = withEntry(context.ring, entryOf(peer, peerIncarnation));
       const { peers, outputs } = reassign(
@@ -227,7 +238,7 @@ export const detectorMachine = setup({
       for (const output of outputs) enqueue.emit(output);
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.left') return;
+      assertEvent(event, 'membership.left');
       const ring = withoutEntry(context.ring, event.peer);
       const left = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
       const { peers, outputs } = reassign(left, event.at);
@@ -236,7 +247,7 @@ export const detectorMachine = setup({
     }),
     /** Recomputes for all peers how often heartbeats are due and how long they may be silent. */
     takeTiming: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'contract.changed') return;
+      assertEvent(event, 'contract.changed');
       const { timing } = event;
       const { peers } = reassign({ ...context, timing }, event.at);
       enqueue.assign({ timing, peers });
@@ -245,7 +256,7 @@ export const detectorMachine = setup({
     }),
     /** All nodes watch the leader, because an election depends on its silence. */
     noteLeader: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'election.elected' && event.type !== 'election.lost') return;
+      assertEvent(event, ['election.elected', 'election.lost']);
       const isElected = event.type === 'election.elected';
       const [leader, term] = isElected ? [event.leader, event.term] : [null, context.term];
       const { peers, outputs } = reassign({ ...context, leader }, event.at);
@@ -254,7 +265,7 @@ export const detectorMachine = setup({
     }),
     /** The leader's view lacks this peer, so it is probed. */
     probeDoubtful: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.doubted') return;
+      assertEvent(event, 'membership.doubted');
       const { peer, at: now } = event;
       const life = entryIn(context.ring, peer);
       if (!life || lookUp(context.peers, peer)) return;
@@ -268,6 +279,7 @@ export const detectorMachine = setup({
     }),
     /** Takes a sign of life, from the peer itself or through a helper. */
     noteSignOfLife: assign(({ context, event }) => {
+      assertEvent(event, SIGNS_OF_LIFE);
       const known = watchedIn(context, event);
       if (!known) return {};
       const { peer, watched } = known;
@@ -276,6 +288,7 @@ export const detectorMachine = setup({
     }),
     /** The peer is no longer suspected and is checked at the usual times again. */
     clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, SIGNS_OF_LIFE);
       const known = watchedIn(context, event);
       if (!known) return;
       const { peer, watched } = known;
@@ -285,7 +298,7 @@ export const detectorMachine = setup({
     }),
     /** Checks silent peers, or, after a stall of this node, excuses them. */
     checkSilence: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'clock.due') return;
+      assertEvent(event, 'clock.due');
       const { timing } = context;
       const lateMs = event.at - event.atMs;
       const isLate = lateMs > STALL_MS;
@@ -305,7 +318,7 @@ export const detectorMachine = setup({
      * gone.
      */
     judgeConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'wire.lost') return;
+      assertEvent(event, 'wire.lost');
       const { peer, why } = event;
       if (!entryIn(context.ring, peer)) return;
       if (why === 'reset') enqueue.emit(probeOf(peer));
@@ -324,7 +337,7 @@ export const detectorMachine = setup({
      * recently.
      */
     applyFailureReport: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'detector.obituary') return;
+      assertEvent(event, 'detector.obituary');
       const { peer, peerIncarnation, from } = event;
       const life = entryIn(context.ring, peer);
       if (peer === context.id || life?.incarnation !== peerIncarnation) return;
@@ -335,17 +348,19 @@ export const detectorMachine = setup({
       enqueue.emit({ type: 'detector.failed', peer, reason });
     }),
     answerProbe: enqueueActions(({ event, enqueue }) => {
-      if (event.type !== 'detector.probe') return;
+      assertEvent(event, 'detector.probe');
       const message = { type: 'detector.alive' as const, ...(event.for && { for: event.for }) };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
     }),
     probeFor: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'detector.ask' || !entryIn(context.ring, event.peer)) return;
+      assertEvent(event, 'detector.ask');
+      if (!entryIn(context.ring, event.peer)) return;
       const message = { type: 'detector.probe' as const, for: event.from };
       enqueue.emit({ type: 'wire.send', to: event.peer, message });
     }),
     confirmToRequester: enqueueActions(({ event, enqueue }) => {
-      if (event.type !== 'detector.alive' || event.for === undefined) return;
+      assertEvent(event, 'detector.alive');
+      if (event.for === undefined) return;
       enqueue.emit({
         type: 'wire.send',
         to: event.for,

@@ -3,7 +3,7 @@
  * it was removed. When the description contradicts the replicated state, the leader rejects it: the
  * node reports the reason and leaves the view, but its lamps continue.
  */
-import { assign, emit, setup } from 'xstate';
+import { assertEvent, assign, emit, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -56,26 +56,22 @@ export const enrolmentMachine = setup({
   guards: {
     takesPart: ({ context }) => context.isObserver !== true,
     isAdmitted: ({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return isMember(context, event.state);
-      if (event.type !== 'replica.committed' || event.command.kind !== 'district.admit')
-        return false;
+      if (event.command.kind !== 'district.admit') return false;
       if (event.command.node !== context.id) return false;
       const { kind: _, ...member } = event.command;
       return isSame(member, memberOf(context));
     },
     isDismissed: ({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return !isMember(context, event.state);
-      return (
-        event.type === 'replica.committed' &&
-        event.command.kind === 'district.dismiss' &&
-        event.command.node === context.id
-      );
+      return event.command.kind === 'district.dismiss' && event.command.node === context.id;
     },
-    isRefused: ({ event }) =>
-      event.type === 'replica.answered' &&
-      event.owner === 'enrolment' &&
-      event.problems.length > 0 &&
-      !event.transient,
+    isRefused: ({ event }) => {
+      assertEvent(event, 'replica.answered');
+      return event.owner === 'enrolment' && event.problems.length > 0 && !event.transient;
+    },
   },
   actions: {
     requestAdmission: emit(({ context }) => {
@@ -83,10 +79,10 @@ export const enrolmentMachine = setup({
       return { type: 'replica.request' as const, owner: 'enrolment', ticket: TICKET, command };
     }),
     reportEnrolled: emit({ type: 'enrolment.enrolled' as const }),
-    reportRefused: emit(({ event }) => ({
-      type: 'enrolment.refused' as const,
-      reason: event.type === 'replica.answered' ? event.problems.join('; ') : '',
-    })),
+    reportRefused: emit(({ event }) => {
+      assertEvent(event, 'replica.answered');
+      return { type: 'enrolment.refused' as const, reason: event.problems.join('; ') };
+    }),
   },
 }).createMachine({
   id: 'enrolment',

@@ -28,7 +28,7 @@
  * their own voters, or split promises could leave nodes in a group that was never founded; and a
  * separate service that issues the ids of groups.
  */
-import { and, assign, enqueueActions, not, setup } from 'xstate';
+import { and, assertEvent, assign, enqueueActions, not, setup } from 'xstate';
 import {
   ALL,
   type Ballot,
@@ -166,18 +166,29 @@ export const genesisMachine = setup({
       if (promised !== null || expect < 2 || groupless.length + 1 < expect) return false;
       return groupless.every(([node, { isSettled }]) => isSettled && id < node);
     },
-    isFormed: ({ event }) => event.type === 'membership.sighted' && event.group !== '',
-    isGreater: ({ context, event }) =>
-      'ballot' in event && compareBallots(event.ballot, context.promised) > 0,
-    isAcceptable: ({ context, event }) =>
-      event.type === 'genesis.propose' &&
-      compareBallots(event.ballot, context.promised) >= 0 &&
-      compareBallots(event.ballot, context.accepted?.ballot ?? null) > 0,
-    isAccepted: ({ context, event }) =>
-      event.type === 'genesis.propose' &&
-      isSameBallot(event.ballot, context.accepted?.ballot ?? null),
-    isForMine: ({ context, event }) =>
-      event.type === 'genesis.promise' && isSameBallot(event.ballot, context.promised),
+    isFormed: ({ event }) => {
+      assertEvent(event, 'membership.sighted');
+      return event.group !== '';
+    },
+    isGreater: ({ context, event }) => {
+      assertEvent(event, ['genesis.prepare', 'genesis.promise']);
+      return compareBallots(event.ballot, context.promised) > 0;
+    },
+    isAcceptable: ({ context, event }) => {
+      assertEvent(event, 'genesis.propose');
+      return (
+        compareBallots(event.ballot, context.promised) >= 0 &&
+        compareBallots(event.ballot, context.accepted?.ballot ?? null) > 0
+      );
+    },
+    isAccepted: ({ context, event }) => {
+      assertEvent(event, 'genesis.propose');
+      return isSameBallot(event.ballot, context.accepted?.ballot ?? null);
+    },
+    isForMine: ({ context, event }) => {
+      assertEvent(event, 'genesis.promise');
+      return isSameBallot(event.ballot, context.promised);
+    },
     isUnanimous: ({ context }) => {
       const promised = new Set(context.promises.map(({ node }) => node));
       return candidates(context).every(({ node }) => promised.has(node));
@@ -185,15 +196,15 @@ export const genesisMachine = setup({
     hasQuorum: ({ context }) => context.promises.length >= quorumOf(nodesOf(context)),
     isOutOfTries: ({ context }) => context.tries >= TRIES_MAX,
     isChosen: ({ context }) => isChosen(context.accepted, context.tally),
-    isWritten: ({ context, event }) =>
-      event.type === 'storage.written' &&
-      event.owner === 'genesis' &&
-      event.ticket === context.ticket,
+    isWritten: ({ context, event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'genesis' && event.ticket === context.ticket;
+    },
     isOurs: ({ context }) => isMine(context, context.promised),
   },
   actions: {
     noteCandidate: assign(({ context, event }) => {
-      if (event.type !== 'membership.sighted') return {};
+      assertEvent(event, 'membership.sighted');
       const { peer, store, group, phase } = event;
       const { groupless, round } = context;
       if (group !== '' || phase === 'observer') {
@@ -220,19 +231,26 @@ export const genesisMachine = setup({
      */
     yieldTurn: assign({ waited: ({ context }) => -candidates(context).length }),
     restoreGroup: assign(({ context }) => context.stored ?? {}),
-    noteRound: assign(({ context, event }) =>
-      'ballot' in event ? { heard: Math.max(context.heard, event.ballot.round) } : {},
-    ),
+    noteRound: assign(({ context, event }) => {
+      assertEvent(event, [
+        'genesis.prepare',
+        'genesis.promise',
+        'genesis.propose',
+        'genesis.accept',
+      ]);
+      return { heard: Math.max(context.heard, event.ballot.round) };
+    }),
     /** Starts a ballot of this node with a round above all that were promised or received. */
     numberBallot: assign(({ context }) => {
       const round = Math.max(context.heard, context.promised?.round ?? 0) + 1;
       return { promised: { round, ...self(context) }, heard: round, promises: [], tries: 0 };
     }),
-    promise: assign(({ event }) =>
-      event.type === 'genesis.prepare' ? { promised: event.ballot, waited: 0 } : {},
-    ),
+    promise: assign(({ event }) => {
+      assertEvent(event, 'genesis.prepare');
+      return { promised: event.ballot, waited: 0 };
+    }),
     accept: assign(({ event }) => {
-      if (event.type !== 'genesis.propose') return {};
+      assertEvent(event, 'genesis.propose');
       const { ballot, genesis, voters, quorum } = event;
       return { promised: ballot, accepted: { ballot, genesis, voters, quorum }, waited: 0 };
     }),
@@ -242,7 +260,7 @@ export const genesisMachine = setup({
       best: context.accepted,
     })),
     countPromise: assign(({ context, event }) => {
-      if (event.type !== 'genesis.promise') return {};
+      assertEvent(event, 'genesis.promise');
       const { from: node, store, accepted } = event;
       const isBetter =
         accepted && compareBallots(accepted.ballot, context.best?.ballot ?? null) > 0;
@@ -254,7 +272,7 @@ export const genesisMachine = setup({
     ),
     countTry: assign({ tries: ({ context }) => context.tries + 1 }),
     countAcceptance: assign(({ context, event }) => {
-      if (event.type !== 'genesis.accept') return {};
+      assertEvent(event, 'genesis.accept');
       const { from: node, store, ballot } = event;
       return { tally: tallied(context.tally, ballot, { node, store }) };
     }),
@@ -272,7 +290,7 @@ export const genesisMachine = setup({
      * log.
      */
     joinGroup: assign(({ context: { accepted }, event }) => {
-      if (event.type !== 'membership.sighted') return {};
+      assertEvent(event, 'membership.sighted');
       const isKnown = accepted?.genesis === event.group;
       return { group: event.group, voters: isKnown ? accepted.voters : [] };
     }),

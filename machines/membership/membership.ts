@@ -39,7 +39,7 @@
  *
  * Views as in SWIM (Das, Gupta, Motivala, DSN 2002), incarnations as in its section 4.2.
  */
-import { assign, emit, enqueueActions, not, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
   ALL,
   type Emitted,
@@ -251,74 +251,100 @@ export const membershipMachine = setup({
   },
   guards: {
     isCrowded: ({ context }) => context.crowd >= CROWD,
-    isDouble: ({ context, event }) =>
-      event.type === 'membership.announce' && isDouble(context, event),
+    isDouble: ({ context, event }) => {
+      assertEvent(event, 'membership.announce');
+      return isDouble(context, event);
+    },
     /**
      * Another node with our id and a later incarnation is a member. One of us has missed the arrival
      * of the other. If both incarnations are equal, the node with the greater store challenges.
      */
-    isRival: ({ context, event }) =>
-      event.type === 'membership.announce' &&
-      isDouble(context, event) &&
-      event.phase === 'member' &&
-      (event.incarnation > context.incarnation ||
-        (event.incarnation === context.incarnation && event.store < context.store)),
+    isRival: ({ context, event }) => {
+      assertEvent(event, 'membership.announce');
+      return (
+        isDouble(context, event) &&
+        event.phase === 'member' &&
+        (event.incarnation > context.incarnation ||
+          (event.incarnation === context.incarnation && event.store < context.store))
+      );
+    },
     /** The other node was here while this one was stopped, cut off or not yet started. */
-    isNewcomer: ({ context, event }) =>
-      event.type === 'membership.challenge' &&
-      isDouble(context, event) &&
-      (event.presentMs ?? 0) - presentMs(context, event.at) > context.timing.heartbeatTimeoutMs,
+    isNewcomer: ({ context, event }) => {
+      assertEvent(event, 'membership.challenge');
+      return (
+        isDouble(context, event) &&
+        (event.presentMs ?? 0) - presentMs(context, event.at) > context.timing.heartbeatTimeoutMs
+      );
+    },
     /** Of two nodes that join, the one with the lesser store stays, or else the earlier one. */
-    isFirst: ({ context: { store, incarnation }, event }) =>
-      event.type === 'membership.challenge' &&
-      (store < event.store || (store === event.store && incarnation < event.incarnation)),
+    isFirst: ({ context: { store, incarnation }, event }) => {
+      assertEvent(event, 'membership.challenge');
+      return store < event.store || (store === event.store && incarnation < event.incarnation);
+    },
     isSuperseded: ({ context: { latest, incarnation } }) => latest >= incarnation,
     mayRestart: ({ context }) => context.outbids < INCARNATION_BUMPS_MAX,
-    isAsking: ({ context, event }) =>
-      event.type === 'membership.announce' &&
-      event.asks &&
-      !isSelf(context, event.from) &&
-      isOurs(context, event.district) &&
-      // Nodes without a group announce themselves often enough without being asked.
-      (context.group !== '' || event.group !== '' || event.phase !== 'member') &&
-      // An observer needs the answers of all nodes, and there are few observers.
-      (isSmall(context) || context.leader === context.id || event.phase === 'observer'),
+    isAsking: ({ context, event }) => {
+      assertEvent(event, 'membership.announce');
+      return (
+        event.asks &&
+        !isSelf(context, event.from) &&
+        isOurs(context, event.district) &&
+        // Nodes without a group announce themselves often enough without being asked.
+        (context.group !== '' || event.group !== '' || event.phase !== 'member') &&
+        // An observer needs the answers of all nodes, and there are few observers.
+        (isSmall(context) || context.leader === context.id || event.phase === 'observer')
+      );
+    },
     /**
      * A node that is not in the view yet. In a large view, comparison with the leader finds missing
      * nodes.
      */
-    isStranger: ({ context, event }) =>
-      event.type === 'detector.beat' &&
-      valueAt(context.view, event.from) === undefined &&
-      (isSmall(context) || event.leader === event.from),
+    isStranger: ({ context, event }) => {
+      assertEvent(event, 'detector.beat');
+      return (
+        valueAt(context.view, event.from) === undefined &&
+        (isSmall(context) || event.leader === event.from)
+      );
+    },
     /** The leader's view differs from ours, or did until now. */
-    isToCompare: ({ context, event }) =>
-      event.type === 'detector.beat' &&
-      event.view !== undefined &&
-      event.from === context.leader &&
-      event.from !== context.id &&
-      (context.differsAt !== null || event.view !== expectedChecksum(context, event.from)),
-    isOwnObituary: ({ context, event }) =>
-      event.type === 'detector.obituary' &&
-      isSelf(context, event.peer) &&
-      event.peerIncarnation === context.incarnation,
+    isToCompare: ({ context, event }) => {
+      assertEvent(event, 'detector.beat');
+      return (
+        event.view !== undefined &&
+        event.from === context.leader &&
+        event.from !== context.id &&
+        (context.differsAt !== null || event.view !== expectedChecksum(context, event.from))
+      );
+    },
+    isOwnObituary: ({ context, event }) => {
+      assertEvent(event, 'detector.obituary');
+      return isSelf(context, event.peer) && event.peerIncarnation === context.incarnation;
+    },
     /** The leader's view lacks this node. */
-    isMissing: ({ context, event }) =>
-      event.type === 'membership.view' &&
-      event.from === context.leader &&
-      event.part === partOf(context.id) &&
-      !event.members.some(
-        ({ node, incarnation }) => node === context.id && incarnation === context.incarnation,
-      ),
-    isOtherTiming: ({ context: { contract, digests }, event }) =>
-      event.type === 'contract.changed' &&
-      contractDigest({ ...contract, timing: event.timing }) !== digests.contract,
+    isMissing: ({ context, event }) => {
+      assertEvent(event, 'membership.view');
+      return (
+        event.from === context.leader &&
+        event.part === partOf(context.id) &&
+        !event.members.some(
+          ({ node, incarnation }) => node === context.id && incarnation === context.incarnation,
+        )
+      );
+    },
+    isOtherTiming: ({ context: { contract, digests }, event }) => {
+      assertEvent(event, 'contract.changed');
+      return contractDigest({ ...contract, timing: event.timing }) !== digests.contract;
+    },
     /** A node that had our address before us may still get answers there. */
-    isOwnName: ({ context, event }) =>
-      event.type === 'membership.present' && isSelf(context, event.from),
+    isOwnName: ({ context, event }) => {
+      assertEvent(event, 'membership.present');
+      return isSelf(context, event.from);
+    },
     leads: ({ context }) => context.leader === context.id,
-    leadsMany: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader === context.id && !isSmall(context),
+    leadsMany: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id && !isSmall(context);
+    },
   },
   actions: {
     announceJoining: enqueueActions(({ context, enqueue }) => {
@@ -343,7 +369,7 @@ export const membershipMachine = setup({
     sendRefused: emit(({ context }) => goodbye(context, 'refused')),
     /** Handles an announcement: rejects the peer, reports it, or updates the view. */
     handleAnnouncement: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.announce') return;
+      assertEvent(event, 'membership.announce');
       const { from: peer, incarnation, store, host, port, group, phase, leader } = event;
       if (isSelf(context, peer) || !isOurs(context, event.district)) return;
       const crowd = context.crowd + 1;
@@ -391,7 +417,8 @@ export const membershipMachine = setup({
      * when it has lasted for a while.
      */
     compareView: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'detector.beat' || event.view === undefined) return;
+      assertEvent(event, 'detector.beat');
+      if (event.view === undefined) return;
       const { leader, differsAt, address } = context;
       if (leader === null || !address) return;
       if (event.view === expectedChecksum(context, leader)) {
@@ -410,7 +437,8 @@ export const membershipMachine = setup({
     }),
     /** As leader, sends the parts of the view that differ. */
     sendViewParts: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.compare' || context.leader !== context.id) return;
+      assertEvent(event, 'membership.compare');
+      if (context.leader !== context.id) return;
       const members = membersOf(context);
       for (const [part, print] of partChecksums(livesOf(context)).entries()) {
         if (print === event.prints[part]) continue;
@@ -424,7 +452,8 @@ export const membershipMachine = setup({
      * leader lacks.
      */
     mergeView: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.view' || event.from !== context.leader) return;
+      assertEvent(event, 'membership.view');
+      if (event.from !== context.leader) return;
       let { view, print } = context;
       for (const { node, ...peer } of event.members) {
         const { isGone } = checkGoodbye(context, node, { ...peer, at: event.at });
@@ -442,7 +471,8 @@ export const membershipMachine = setup({
       }
     }),
     compareContracts: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.contract' || !isOurs(context, event.district)) return;
+      assertEvent(event, 'membership.contract');
+      if (!isOurs(context, event.district)) return;
       const { from: peer, incarnation } = event;
       if (isSelf(context, peer) || lookUp(context.refused, peer) === incarnation) return;
       const differences = contractDifferences(context.contract, event.contract);
@@ -459,6 +489,7 @@ export const membershipMachine = setup({
       enqueue.emit(ourContract(context));
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['membership.goodbye', 'detector.failed']);
       if (event.type === 'membership.goodbye' && isOurs(context, event.district)) {
         const { from, incarnation: life, at: atMs } = event;
         enqueue.assign({ departed: remember(context.departed, from, { life, atMs }) });
@@ -473,6 +504,7 @@ export const membershipMachine = setup({
     }),
     /** Notes a later incarnation of this node that others know. */
     noteIncarnation: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['membership.life', 'lamps.outlived', 'holder.outlived']);
       const { id, incarnation, latest, unbelieved, isObserver } = context;
       const life = lifeIn(context, event);
       if (!life || isObserver || life.number < incarnation || life.number <= latest) return;
@@ -495,7 +527,8 @@ export const membershipMachine = setup({
       reason: `another node with the id ${id} is not heard here, but goes on to begin later lives (${latest})`,
     })),
     challenge: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.announce' || !context.address) return;
+      assertEvent(event, 'membership.announce');
+      if (!context.address) return;
       enqueue.emit({
         type: 'wire.send',
         to: { host: event.host, port: event.port },
@@ -510,7 +543,8 @@ export const membershipMachine = setup({
     }),
     /** Answers a challenge: this node is running. */
     answerChallenge: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'membership.challenge' || !isDouble(context, event)) return;
+      assertEvent(event, 'membership.challenge');
+      if (!isDouble(context, event)) return;
       enqueue.emit({
         type: 'wire.send',
         to: event.reply,
@@ -518,32 +552,30 @@ export const membershipMachine = setup({
       });
     }),
     reportDuplicate: emit(({ context: { id, store }, event }) => {
+      assertEvent(event, ['membership.present', 'membership.challenge']);
       const does = event.type === 'membership.challenge' ? 'was here first' : 'answers';
-      const other = 'store' in event ? event.store : 'unknown';
-      const whose = other === store ? 'a copy of the one here' : other;
+      const whose = event.store === store ? 'a copy of the one here' : event.store;
       return {
         type: 'membership.duplicate' as const,
         reason: `another node with the id ${id} ${does} (its store is ${whose}); give each host an id and a store of its own`,
       };
     }),
-    noteBeat: assign(({ context, event }) =>
-      event.type === 'detector.beat'
-        ? { beatAt: event.at, ...(isBreak(context, event.at) && { metAt: event.at }) }
-        : {},
-    ),
+    noteBeat: assign(({ context, event }) => {
+      assertEvent(event, 'detector.beat');
+      return { beatAt: event.at, ...(isBreak(context, event.at) && { metAt: event.at }) };
+    }),
     takeContract: assign(({ context, event }) => {
-      if (event.type !== 'contract.changed') return {};
+      assertEvent(event, 'contract.changed');
       const { timing, former, next = null } = event;
       const contract = { ...context.contract, timing };
       const { filed } = context.digests;
       const digests = digestsOf(contract.discovery, { timing, filed, former, next });
       return { contract, timing, digests };
     }),
-    noteLeader: assign(({ context: { ledAt }, event }) =>
-      event.type === 'election.elected'
-        ? { leader: event.leader, term: event.term, ledAt: ledAt ?? event.at }
-        : {},
-    ),
+    noteLeader: assign(({ context: { ledAt }, event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader, term: event.term, ledAt: ledAt ?? event.at };
+    }),
   },
 }).createMachine({
   id: 'membership',
@@ -768,22 +800,28 @@ const incarnationMessage = (
  * The incarnation of this node that another party knows, and who reports it. An answer to another
  * incarnation is ignored.
  */
-const lifeIn = (context: Context, event: Events) => {
+const lifeIn = (
+  context: Context,
+  event: HeardAs<'membership.life'> | FactAs<'lamps.outlived' | 'holder.outlived'>,
+) => {
   const { id, incarnation } = context;
   if (event.type === 'lamps.outlived')
     return { number: event.by, from: id, whose: 'its lamp driver' };
   if (event.type === 'holder.outlived') return { number: event.by, from: id, whose: 'the log' };
-  if (event.type !== 'membership.life' || !isOurs(context, event.district)) return undefined;
+  if (!isOurs(context, event.district)) return undefined;
   if (event.peer !== id || event.announced !== incarnation) return undefined;
   return { number: event.known, from: event.from, whose: event.from };
 };
 
 /** The peer that leaves the view because of this event, and how. */
-const departureOf = (context: Context, event: Events) => {
+const departureOf = (
+  context: Context,
+  event: HeardAs<'membership.goodbye'> | FactAs<'detector.failed'>,
+) => {
   if (event.type === 'detector.failed') {
     return { peer: event.peer, how: 'failed' as const, reason: event.reason };
   }
-  if (event.type !== 'membership.goodbye' || !isOurs(context, event.district)) return undefined;
+  if (!isOurs(context, event.district)) return undefined;
   const { from: peer, why } = event;
   if (valueAt(context.view, peer)?.incarnation !== event.incarnation) return undefined;
   const reason = why === 'goodbye' ? 'said goodbye' : 'was refused by the district';

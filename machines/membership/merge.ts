@@ -23,7 +23,7 @@
  * other; merging two logs, which has no meaning; and keeping the store's id, because then a voter
  * of the old group would come back with an empty store.
  */
-import { assign, emit, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
 import { isAbove } from '../../protocol/cluster/group-name.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -62,38 +62,48 @@ export const mergeMachine = setup({
   types: {} as { input: MergeInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
-    isBetter: ({ context, event }) =>
-      event.type === 'membership.sighted' &&
-      context.address !== null &&
-      event.group !== '' &&
-      event.group !== context.group &&
-      event.leader !== undefined &&
-      mayYield(context, event.group, event.at),
-    isWelcome: ({ context, event }) =>
-      event.type === 'merge.welcome' &&
-      event.group === context.wanted &&
-      mayYield(context, event.group, event.at),
-    isForUs: ({ context, event }) =>
-      event.type === 'merge.ask' && event.wanted === context.group && context.leader === context.id,
-    isWritten: ({ event }) =>
-      event.type === 'storage.written' && event.owner === 'merge' && event.ticket === RESET,
+    isBetter: ({ context, event }) => {
+      assertEvent(event, 'membership.sighted');
+      return (
+        context.address !== null &&
+        event.group !== '' &&
+        event.group !== context.group &&
+        event.leader !== undefined &&
+        mayYield(context, event.group, event.at)
+      );
+    },
+    isWelcome: ({ context, event }) => {
+      assertEvent(event, 'merge.welcome');
+      return event.group === context.wanted && mayYield(context, event.group, event.at);
+    },
+    isForUs: ({ context, event }) => {
+      assertEvent(event, 'merge.ask');
+      return event.wanted === context.group && context.leader === context.id;
+    },
+    isWritten: ({ event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'merge' && event.ticket === RESET;
+    },
   },
   actions: {
-    noteLeader: assign(({ event }) =>
-      event.type === 'election.elected' ? { leader: event.leader } : {},
-    ),
-    loseLeader: assign(({ event }) =>
-      event.type === 'election.lost' ? { leader: null, sinceAt: event.at } : {},
-    ),
+    noteLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader };
+    }),
+    loseLeader: assign(({ event }) => {
+      assertEvent(event, 'election.lost');
+      return { leader: null, sinceAt: event.at };
+    }),
     askLeader: enqueueActions(({ context: { district, address }, event, enqueue }) => {
-      if (event.type !== 'membership.sighted' || !address) return;
+      assertEvent(event, 'membership.sighted');
+      if (!address) return;
       const wanted = event.group;
       const message = { type: 'merge.ask' as const, district, wanted, reply: address };
       enqueue.assign({ wanted });
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
     sendWelcome: enqueueActions(({ context: { district }, event, enqueue }) => {
-      if (event.type !== 'merge.ask') return;
+      assertEvent(event, 'merge.ask');
       const message = { type: 'merge.welcome' as const, district };
       enqueue.emit({ type: 'wire.send', to: event.reply, message });
     }),

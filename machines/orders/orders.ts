@@ -12,7 +12,7 @@
  * *After a start* the orders of the stored log stand until the committed log is known up to its end.
  * A snapshot that is older must not end flashing for a moment.
  */
-import { enqueueActions, setup } from 'xstate';
+import { assertEvent, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -55,18 +55,21 @@ export const ordersMachine = setup({
   types: {} as { input: OrdersInput; context: Context; events: Events; emitted: Emitted },
   guards: {
     hasNoIntersection: ({ context }) => context.intersection === null,
-    isLook: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
+    isLook: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
     /** Most entries order nothing. */
     isOfOrders: ({ context, event }) => {
-      if (event.type === 'replica.restored' || !context.isCaughtUp) return true;
-      if (event.type !== 'replica.committed') return false;
+      assertEvent(event, 'replica.committed');
+      if (!context.isCaughtUp) return true;
       const { kind } = event.command;
       return kind === 'order.give' || kind === 'order.end';
     },
   },
   actions: {
     followLog: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const { intersection, stored } = context;
       const isCaughtUp =
         context.isCaughtUp || event.index >= stored.index || event.term > stored.term;

@@ -22,7 +22,7 @@
  * Rejected: ignoring a preempt input at a shared intersection. Whoever wires the contact of a fire
  * station wants what is possible, and wants to know what that is.
  */
-import { assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
+import { assertEvent, assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
@@ -72,12 +72,14 @@ export const demandMachine = setup({
     hasInputs: ({ context: { inputs, over } }) => sortedKeys(inputs).length > 0 || over.length > 0,
   },
   actions: {
-    noteLeader: assign(({ event }) =>
-      event.type === 'election.elected' ? { leader: event.leader } : {},
-    ),
-    takeInput: assign(({ context, event }) =>
-      event.type === 'lamps.input' ? withInput(context, event) : {},
-    ),
+    noteLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader };
+    }),
+    takeInput: assign(({ context, event }) => {
+      assertEvent(event, 'lamps.input');
+      return withInput(context, event);
+    }),
     /** A cabinet that is gone reports no inputs. When it is back it reports all active ones. */
     dropInputs: assign(({ context: { inputs, over } }) => ({
       inputs: {},
@@ -85,17 +87,18 @@ export const demandMachine = setup({
       shown: null,
     })),
     noteShown: assign(({ context, event }) => {
-      if (event.type !== 'lamps.shown') return {};
+      assertEvent(event, 'lamps.shown');
       const { lamps: shown } = event;
       return { shown, calls: context.calls.filter((group) => shown[group] !== 'green') };
     }),
-    followLog: assign(({ context, event }) =>
-      event.type === 'replica.committed' ? withCommand(context, event) : {},
-    ),
+    followLog: assign(({ context, event }) => {
+      assertEvent(event, 'replica.committed');
+      return withCommand(context, event);
+    }),
     /** The log has no call that could be cleared. */
     forgetOver: assign(({ event }) => {
+      assertEvent(event, 'replica.answered');
       const isRefused =
-        event.type === 'replica.answered' &&
         event.owner === 'demand' &&
         event.ticket === CLEAR &&
         event.problems.length > 0 &&

@@ -24,7 +24,7 @@
  * driver has accepted a sequence without the green. The request says when that sequence is clear,
  * and until the log has it nothing is lit beyond that instant.
  */
-import { assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
 import type { Emitted, FactAs, Flash, Show } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -108,17 +108,29 @@ export const holderMachine = setup({
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     hasSettledHere: ({ context }) => context.settled === context.group,
-    isSettled: ({ event }) => event.type === 'clock.due' && event.id === WAKE_SETTLED,
-    isRetry: ({ event }) => event.type === 'clock.due' && event.id === WAKE_AGAIN,
-    isCall: ({ event }) => event.type === 'clock.due' && event.id === WAKE_CALL,
-    isWritten: ({ event }) =>
-      event.type === 'storage.written' && event.owner === 'holder' && event.ticket === SETTLED,
+    isSettled: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE_SETTLED;
+    },
+    isRetry: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE_AGAIN;
+    },
+    isCall: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE_CALL;
+    },
+    isWritten: ({ event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'holder' && event.ticket === SETTLED;
+    },
     hasEntered: ({ context: { state, id, incarnation } }) =>
       enteredIncarnation(state, id) === incarnation,
     mayCommandLamps: stateIn({ active: { standing: 'following', driver: 'present' } }),
   },
   actions: {
     followLog: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = stateAfter(context.state, event);
       if (state === context.state) return;
       const given = unconfirmedReleases(context.given, state, context.intersection?.id ?? '');
@@ -130,7 +142,7 @@ export const holderMachine = setup({
       enqueue.emit({ type: 'holder.outlived', by });
     }),
     takeTime: assign(({ context, event }) => {
-      if (event.type !== 'timekeeper.synced') return {};
+      assertEvent(event, 'timekeeper.synced');
       const { term, offsetMs, boundMs, isOwn, at: takenMs } = event;
       return {
         estimates: withEstimate(context.estimates, { term, offsetMs, boundMs, takenMs, isOwn }),
@@ -186,8 +198,9 @@ export const holderMachine = setup({
     }),
     /** The lamp driver has left the signals. The leader may not have heard it the last time. */
     reportReady: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'lamps.accepted');
       const { id: node, incarnation, intersection, ticket, flash, state, timing } = context;
-      if (event.type !== 'lamps.accepted' || event.ticket !== ticket) return;
+      if (event.ticket !== ticket) return;
       if (!intersection || !flash || isReadyToRest(state, intersection.id, node)) return;
       const word = { intersection: intersection.id, node, incarnation };
       const command = { kind: 'order.ready' as const, ...word };
@@ -197,24 +210,25 @@ export const holderMachine = setup({
     }),
     /** The lamps follow the sequence without these greens, so other nodes may have the time. */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'lamps.accepted');
       const { id: node, incarnation, ticket, shown } = context;
       const holding = holderViewOf(context);
-      if (event.type !== 'lamps.accepted' || event.ticket !== ticket || !holding || !shown) return;
+      if (event.ticket !== ticket || !holding || !shown) return;
       const place = { kind: 'right.release' as const, intersection: holding.intersection.id };
       for (const gave of releasesInTime(holding, shown)) {
         const command = { ...place, node, incarnation, ...gave };
         enqueue.emit({ type: 'replica.request', owner: 'holder', ticket: RELEASE, command });
       }
     }),
-    takeBound: assign(({ event }) =>
-      event.type === 'lamps.ready' ? { lampBoundMs: event.boundMs ?? 0 } : {},
-    ),
+    takeBound: assign(({ event }) => {
+      assertEvent(event, 'lamps.ready');
+      return { lampBoundMs: event.boundMs ?? 0 };
+    }),
     forgetShown: assign({ shown: null, flash: null }),
-    noteAccepted: assign(({ context, event }) =>
-      event.type === 'lamps.accepted' && event.ticket === context.ticket && context.shown
-        ? { followed: context.shown }
-        : {},
-    ),
+    noteAccepted: assign(({ context, event }) => {
+      assertEvent(event, 'lamps.accepted');
+      return event.ticket === context.ticket && context.shown ? { followed: context.shown } : {};
+    }),
     /** The lamps are assumed to follow what was sent last. */
     keepShown: assign(({ context: { shown, followed } }) => ({
       shown: null,

@@ -14,7 +14,7 @@
  *
  * A district without shared intersections has no timescale, and its leader nothing to do here.
  */
-import { assign, emit, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -137,25 +137,33 @@ const isAsked = ({ asked, timing }: Context, what: string, nowMs: number): boole
 export const scheduleMachine = setup({
   types: {} as { input: ScheduleInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isWake: ({ event }) => event.type === 'clock.due' && event.id === WAKE,
-    isOtherLeader: ({ context, event }) =>
-      event.type === 'election.elected' && event.leader !== context.id,
+    isWake: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE;
+    },
+    isOtherLeader: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader !== context.id;
+    },
     hasShared: ({ context }) => sharedOf(context.state).length > 0,
-    isOfSchedule: ({ event }) =>
-      event.type === 'replica.committed' &&
-      ['right.', 'timescale.', 'preempt.', 'priority.', 'order.'].some((owner) =>
+    isOfSchedule: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return ['right.', 'timescale.', 'preempt.', 'priority.', 'order.'].some((owner) =>
         event.command.kind.startsWith(owner),
-      ),
-    isRejection: ({ event }) =>
-      event.type === 'replica.answered' && event.owner === 'schedule' && event.problems.length > 0,
+      );
+    },
+    isRejection: ({ event }) => {
+      assertEvent(event, 'replica.answered');
+      return event.owner === 'schedule' && event.problems.length > 0;
+    },
   },
   actions: {
     followLog: assign(({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = stateAfter(context.state, event);
       if (event.type === 'replica.restored') {
         return { state, heard: receivedTimes(state, context.heard, { now: event.at }) };
       }
-      if (event.type !== 'replica.committed') return {};
       const { command } = event;
       const what =
         command.kind === 'timescale.open'
@@ -168,31 +176,31 @@ export const scheduleMachine = setup({
       return { state, asked, heard, transits: transitsAfter(context, event) };
     }),
     notePeer: assign(({ context, event }) => {
+      assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         const others = context.peers.filter((peer) => peer !== event.peer);
         return { peers: [...others, event.peer].sort() };
       }
-      if (event.type !== 'membership.left') return {};
       return { peers: context.peers.filter((peer) => peer !== event.peer) };
     }),
     startTimescale: assign(({ event }) => {
-      if (event.type !== 'timekeeper.kept') return {};
+      assertEvent(event, 'timekeeper.kept');
       const { term, offsetMs, related, at: keptAt } = event;
       return { kept: { term, offsetMs, keptAt, related }, present: {}, asked: {} };
     }),
     notePresent: assign(({ context, event }) => {
-      if (event.type !== 'timekeeper.present' || event.term !== context.kept?.term) return {};
+      assertEvent(event, 'timekeeper.present');
+      if (event.term !== context.kept?.term) return {};
       const { peer, sinceMs } = event;
       const before = lookUp(context.present, peer) ?? Number.NEGATIVE_INFINITY;
       return { present: { ...context.present, [peer]: Math.max(before, sinceMs) } };
     }),
-    noteCabinet: assign(({ context, event }) =>
-      event.type === 'demand.tell' || event.type === 'demand.changed'
-        ? { cabinets: cabinetsAfter(context, event) }
-        : {},
-    ),
+    noteCabinet: assign(({ context, event }) => {
+      assertEvent(event, ['demand.tell', 'demand.changed']);
+      return { cabinets: cabinetsAfter(context, event) };
+    }),
     forgetAsked: assign(({ context, event }) => {
-      if (event.type !== 'replica.answered') return {};
+      assertEvent(event, 'replica.answered');
       const { ticket } = event;
       const still = Object.entries(context.asked).filter(([, ask]) => ask.ticket !== ticket);
       return { asked: Object.fromEntries(still) };

@@ -8,7 +8,7 @@
  * `holder.ts`, which knows only what it asked for; an operator's own clock, which would have to
  * know the timescale. No lamp depends on this machine, and without subscribers it sets no alarm.
  */
-import { assign, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
@@ -125,22 +125,27 @@ export const witnessMachine = setup({
   types: {} as { input: WitnessInput; context: Context; events: Events; emitted: Emitted },
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
-    isTurnDue: ({ event }) => event.type === 'clock.due' && event.id === WAKE_TURN,
-    isUnsubscribed: ({ context, event }) =>
-      event.type === 'clock.due' &&
-      event.id === WAKE_OVER &&
-      context.subscribers.every(({ untilMs }) => untilMs <= event.at),
+    isTurnDue: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === WAKE_TURN;
+    },
+    isUnsubscribed: ({ context, event }) => {
+      assertEvent(event, 'clock.due');
+      return (
+        event.id === WAKE_OVER && context.subscribers.every(({ untilMs }) => untilMs <= event.at)
+      );
+    },
   },
   actions: {
     noteGrant: assign(({ context, event }) => {
-      if (event.type !== 'replica.committed') return {};
+      assertEvent(event, 'replica.committed');
       const { command } = event;
       const isHere =
         command.kind === 'right.grant' && command.intersection === context.intersection?.id;
       return isHere ? { turns: withGrant(context, command) } : {};
     }),
     noteTime: assign(({ context, event }) => {
-      if (event.type !== 'timekeeper.synced') return {};
+      assertEvent(event, 'timekeeper.synced');
       const { term, offsetMs } = event;
       const others = context.offsets.filter((known) => known.term !== term);
       return { offsets: [...others, { term, offsetMs }].slice(-TIMESCALES_MAX) };
@@ -150,7 +155,7 @@ export const witnessMachine = setup({
     })),
     /** Answers an operator at once, and reports changes for as long as the operator asked. */
     addSubscriber: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'phases.ask') return;
+      assertEvent(event, 'phases.ask');
       const { at } = event;
       const subscriber = subscriberOf(event);
       const subscribers = withSubscriber(context.subscribers, subscriber, at);
@@ -170,7 +175,8 @@ export const witnessMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: WAKE_OVER, atMs });
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'replica.committed' || !context.intersection) return;
+      assertEvent(event, 'replica.committed');
+      if (!context.intersection) return;
       const words = acknowledgementOf(event, context.intersection);
       if (!words) return;
       const tell = (said: Parameters<typeof reportsOf>[2]) => {

@@ -35,7 +35,7 @@
  * *Sensors.* At each step of the sensors this machine asks `sensor-control.ts` whether the green
  * ends. A planner with a machine of its own would plan by what was lit, and not by what is lit.
  */
-import { and, assign, emit, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -227,12 +227,6 @@ const reportsOf = (context: Context, at: number, said: Partial<StatusMessage>): 
   });
 };
 
-/** The traffic estimate that an event brings. */
-const expectedIn = (event: Events): { expected?: TrafficEstimate | null } => {
-  if (event.type === 'arrivals.lost') return { expected: null };
-  return event.type === 'arrivals.expected' ? { expected: event } : {};
-};
-
 /** What is reported about a green: its stage, plan and call. */
 const greenFields = ({ stage, plan, call }: Green) => ({
   stage: stage.id,
@@ -252,11 +246,26 @@ export const phasesMachine = setup({
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
       !Object.values(shown).some((lamp) => isLit(lamp) && lamp !== 'flashingAmber'),
-    isStart: ({ event }) => event.type === 'clock.due' && event.id === 'phases:start',
-    isDecision: ({ event }) => event.type === 'clock.due' && event.id === 'phases:decide',
-    isChange: ({ event }) => event.type === 'clock.due' && event.id === 'phases:change',
-    isCall: ({ event }) => event.type === 'clock.due' && event.id === 'phases:call',
-    isFlash: ({ event }) => event.type === 'clock.due' && event.id === 'phases:flash',
+    isStart: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:start';
+    },
+    isDecision: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:decide';
+    },
+    isChange: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:change';
+    },
+    isCall: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:call';
+    },
+    isFlash: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:flash';
+    },
     hasOrderedLamps: ({ context, event }) =>
       orderedLamps(event.type === 'orders.changed' ? event.orders : context.orders) !== undefined,
     isCalledHere: ({ context }) => isServing(context, context.preemption),
@@ -272,7 +281,8 @@ export const phasesMachine = setup({
     hasPriority: ({ context }) => context.priority !== null,
     /** Preemptions and transit vehicles go before sensor control. */
     isSensing: ({ context, event }) => {
-      const situation = controllerStateOf({ ...context, ...expectedIn(event) }, event.at);
+      assertEvent(event, 'arrivals.expected');
+      const situation = controllerStateOf({ ...context, expected: event }, event.at);
       if (!situation || standingPreemption(context.calls, event.at)) return false;
       return sensorControl(situation) !== null && !standingPriority(context.calls, event.at);
     },
@@ -280,17 +290,23 @@ export const phasesMachine = setup({
   },
   actions: {
     takePlan: assign(({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return { plan: event.state.plan ?? context.plan };
-      if (event.type !== 'replica.committed' || event.command.kind !== 'plan.adopt') return {};
+      if (event.command.kind !== 'plan.adopt') return {};
       return { plan: event.command.plan };
     }),
-    takeExpected: assign(({ event }) => expectedIn(event)),
-    takeTime: assign(({ event }) =>
-      event.type === 'timekeeper.synced' ? { offsetMs: event.offsetMs } : {},
-    ),
-    takeOrders: assign(({ event }) =>
-      event.type === 'orders.changed' ? { orders: event.orders } : {},
-    ),
+    takeExpected: assign(({ event }) => {
+      assertEvent(event, ['arrivals.expected', 'arrivals.lost']);
+      return { expected: event.type === 'arrivals.expected' ? event : null };
+    }),
+    takeTime: assign(({ event }) => {
+      assertEvent(event, 'timekeeper.synced');
+      return { offsetMs: event.offsetMs };
+    }),
+    takeOrders: assign(({ event }) => {
+      assertEvent(event, 'orders.changed');
+      return { orders: event.orders };
+    }),
     /** The driver ends every green first. Calls are not served: people may be in the junction. */
     flashLamps: enqueueActions(({ context, event, enqueue }) => {
       const lamps = orderedLamps(context.orders);
@@ -310,7 +326,8 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:call', atMs: event.at });
     }),
     takeWalk: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'lamps.input' || event.input !== 'call' || !event.active) return;
+      assertEvent(event, 'lamps.input');
+      if (event.input !== 'call' || !event.active) return;
       const { intersection, walks, shown } = context;
       const isOurs = intersection?.groups.some(({ id }) => id === event.group);
       const isWalking = shown?.[event.group] === 'green';
@@ -335,7 +352,7 @@ export const phasesMachine = setup({
       if (atMs !== undefined) enqueue.emit({ type: 'clock.wake', id: 'phases:call', atMs });
     }),
     addSubscriber: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'phases.ask') return;
+      assertEvent(event, 'phases.ask');
       const { at } = event;
       const subscriber = subscriberOf(event);
       enqueue.assign({ subscribers: withSubscriber(context.subscribers, subscriber, at) });
@@ -347,7 +364,8 @@ export const phasesMachine = setup({
         enqueue.emit(said);
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'replica.committed' || !context.intersection) return;
+      assertEvent(event, 'replica.committed');
+      if (!context.intersection) return;
       const words = acknowledgementOf(event, context.intersection);
       if (!words) return;
       const said = { moment: 'taken' as const, ...words };
@@ -355,7 +373,7 @@ export const phasesMachine = setup({
     }),
     /** A green that the driver lit late counts from when it was lit. */
     takeShown: assign(({ context, event }) => {
-      if (event.type !== 'lamps.shown') return {};
+      assertEvent(event, 'lamps.shown');
       const { now, next } = context;
       const shown = event.lamps;
       const isLate = now !== null && next === null && event.at > now.fromMs + LATE_MS;
@@ -445,8 +463,9 @@ export const phasesMachine = setup({
     }),
     /** Puts off the next green if a vehicle is still inside the intersection. */
     delayGreen: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'arrivals.expected');
       const { intersection, now, next } = context;
-      if (event.type !== 'arrivals.expected' || !intersection || !now || !next) return;
+      if (!intersection || !now || !next) return;
       // A program that is run to the second has the clearances of its engineers.
       if (next.step !== undefined && next.call === undefined) return;
       const waited = delayForInside(context, event, event.at);

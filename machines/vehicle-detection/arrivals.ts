@@ -18,7 +18,7 @@
  * Once a minute the leader gets the flows, for its plans. It does not get sensor readings each
  * second, because plans follow hours and not seconds.
  */
-import { assign, emit, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
@@ -94,13 +94,18 @@ export const arrivalsMachine = setup({
   types: {} as { input: ArrivalsInput; context: Context; events: Events; emitted: Emitted },
   delays: { silence: SILENCE_MS_MAX },
   actions: {
-    noteLamps: assign(({ event }) => (event.type === 'lamps.shown' ? { lamps: event.lamps } : {})),
-    noteForced: assign(({ event }) =>
-      event.type === 'orders.changed' ? { forced: forcedSensorsIn(event.orders) } : {},
-    ),
+    noteLamps: assign(({ event }) => {
+      assertEvent(event, 'lamps.shown');
+      return { lamps: event.lamps };
+    }),
+    noteForced: assign(({ event }) => {
+      assertEvent(event, 'orders.changed');
+      return { forced: forcedSensorsIn(event.orders) };
+    }),
     processReadings: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'sensors.read');
       const { intersection, links, lamps, forced, forecastSentMs } = context;
-      if (event.type !== 'sensors.read' || !intersection) return;
+      if (!intersection) return;
       const { at, stepS } = event;
       const diagnosis = diagnoseSensors(context.sensors, event, {
         lamps,
@@ -161,7 +166,8 @@ export const arrivalsMachine = setup({
       });
     }),
     storeForecast: assign(({ context: { intersection, links, platoons, full }, event }) => {
-      if (event.type !== 'arrivals.forecast' || !intersection) return {};
+      assertEvent(event, 'arrivals.forecast');
+      if (!intersection) return {};
       if (intersection.forecasts === false) return {};
       const { at, intersection: from } = event;
       const street = { intersection, links };

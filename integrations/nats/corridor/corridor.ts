@@ -14,7 +14,7 @@
  *
  * Rejected: an election among districts. It would be needed only if two plans were dangerous.
  */
-import { assign, enqueueActions, setup } from 'xstate';
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
 import { isOfCorridor, isOwnChoice } from '../../../machines/coordination/plan-selection.ts';
 import { problemsOf } from '../../../machines/replicated-state/apply-command.ts';
@@ -170,15 +170,17 @@ export const corridorMachine = setup({
     emitted: CorridorRequest;
   },
   guards: {
-    isUnsure: ({ event }) =>
-      event.type === 'corridor.look' && (!isGoodReference(event.boundMs) || event.aheadMs === null),
+    isUnsure: ({ event }) => {
+      assertEvent(event, 'corridor.look');
+      return !isGoodReference(event.boundMs) || event.aheadMs === null;
+    },
     isAlone: ({ context, event }) => othersThere(context, event.atMs).length === 0,
     isFirst: ({ context, event }) =>
       othersThere(context, event.atMs).every((other) => context.filed.name < other),
   },
   actions: {
     hear: assign(({ context, event }) => {
-      if (event.type !== 'corridor.told') return {};
+      assertEvent(event, 'corridor.told');
       const { heard, filed } = context;
       const { message, atMs } = event;
       const { district } = message;
@@ -188,7 +190,7 @@ export const corridorMachine = setup({
       return { plan, ...(isOther && { heard: withPair(heard, district, message) }) };
     }),
     notePart: assign(({ context, event }) => {
-      if (event.type !== 'corridor.look') return {};
+      assertEvent(event, 'corridor.look');
       const basis = basisOf(context, event);
       const isSame =
         basis.length === context.basis.length && basis.every((one, k) => one === context.basis[k]);
@@ -201,7 +203,7 @@ export const corridorMachine = setup({
       plan: proposal(context, event.atMs) ?? context.plan,
     })),
     adopt: enqueueActions(({ context, event, enqueue }) => {
-      if (event.type !== 'corridor.look') return;
+      assertEvent(event, 'corridor.look');
       const { plan, own, filed, corridor } = context;
       const { state, atMs, aheadMs } = event;
       const present = state.plan;

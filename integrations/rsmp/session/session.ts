@@ -6,7 +6,7 @@
  * The machine decides the order and the times. It reads no message and has no socket: it hears what
  * came, and emits what is to be done next.
  */
-import { assign, emit, setup } from 'xstate';
+import { assertEvent, assign, emit, setup } from 'xstate';
 
 export interface SessionTiming {
   /** How long the supervisor may take to acknowledge a message, or to tell its version. */
@@ -61,29 +61,36 @@ export const sessionMachine = setup({
     overdue: ({ context: { awaited, atMs } }) => Math.max(0, (awaited[0]?.dueMs ?? atMs) - atMs),
   },
   guards: {
-    isRejected: ({ event }) =>
-      event.type === 'supervisor.introduced' && event.problem !== undefined,
-    isLast: ({ context, event }) =>
-      event.type === 'message.acknowledged' && context.awaited.every(({ id }) => id === event.id),
-    isOldest: ({ context, event }) =>
-      event.type === 'message.acknowledged' && context.awaited[0]?.id === event.id,
+    isRejected: ({ event }) => {
+      assertEvent(event, 'supervisor.introduced');
+      return event.problem !== undefined;
+    },
+    isLast: ({ context, event }) => {
+      assertEvent(event, 'message.acknowledged');
+      return context.awaited.every(({ id }) => id === event.id);
+    },
+    isOldest: ({ context, event }) => {
+      assertEvent(event, 'message.acknowledged');
+      return context.awaited[0]?.id === event.id;
+    },
   },
   actions: {
     sendWatchdog: emit({ type: 'send.watchdog' }),
     noteSent: assign(({ context, event }) => {
-      if (event.type !== 'message.sent') return {};
+      assertEvent(event, 'message.sent');
       const { id, at } = event;
       const dueMs = at + context.timing.acknowledgeMs;
       return { atMs: at, awaited: [...context.awaited, { id, dueMs }] };
     }),
     noteAcknowledged: assign(({ context, event }) => {
-      if (event.type !== 'message.acknowledged') return {};
+      assertEvent(event, 'message.acknowledged');
       return { atMs: event.at, awaited: context.awaited.filter(({ id }) => id !== event.id) };
     }),
     forgetSent: assign({ awaited: [] }),
-    noteRejection: assign(({ event }) => ({
-      reason: (event.type === 'supervisor.introduced' && event.problem) || SILENT,
-    })),
+    noteRejection: assign(({ event }) => {
+      assertEvent(event, 'supervisor.introduced');
+      return { reason: event.problem || SILENT };
+    }),
     noteSilence: assign({ reason: SILENT }),
   },
 }).createMachine({

@@ -55,8 +55,8 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "a write's answer is taken for another's": {
     file: ELECTION,
-    replace: 'event.ticket === context.ticket,',
-    by: 'true,',
+    replace: 'event.ticket === context.ticket;',
+    by: 'true;',
     check: 'two elections',
     found: /its disk says/,
   },
@@ -177,8 +177,8 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'a voter grants a lease to a leader that it has voted out': {
     file: LEASE,
-    replace: "event.type === 'lease.renew' && event.term === context.term &&",
-    by: "event.type === 'lease.renew' &&",
+    replace: 'return event.term === context.term && isVoter(context);',
+    by: 'return isVoter(context);',
     check: 'leases where clocks drift',
     found: /a and b serve reads at one instant/,
   },
