@@ -10,7 +10,6 @@ import { storageEvents } from '../actors/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
 import { facts, messages } from '../protocol/cluster/event.ts';
-import { fileOfMachine } from '../simulation/test-generator/machine-file.ts';
 import { LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
@@ -288,17 +287,6 @@ describe('every event', () => {
   test('that is received is declared, and sent by some machine or effect', () => {
     expect([...heardBy.keys()].filter((type) => !known.includes(type))).toEqual([]);
     expect(known.filter((type) => !said.has(type))).toEqual([]);
-  });
-
-  test('that a machine compares by name is one that its chart handles', () => {
-    const named = Object.entries(concerns).flatMap(([name, { events }]) => {
-      const source = within('machines').find(({ path }) => path === fileOfMachine(name));
-      const found = source?.code.matchAll(/\bevent\.type [!=]== '([a-z]+\.[a-zA-Z]+)'/g) ?? [];
-      const heard: readonly string[] = events;
-      return [...found].map(([, type = '']) => ({ name, type, isHeard: heard.includes(type) }));
-    });
-    expect(named.length).toBeGreaterThan(150);
-    expect(named.filter(({ isHeard }) => !isHeard)).toEqual([]);
   });
 
   test('is handled by other machines than the one that emits it', () => {

@@ -1,0 +1,146 @@
+/**
+ * An action or guard that handles particular event types calls `assertEvent`, and a failed assertion
+ * sends a node to fail-safe. These tests prove that no statechart can trigger such an assertion,
+ * including on transitions that no other test takes.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import {
+  type AnyStateMachine,
+  and,
+  createMachine,
+  initialTransition,
+  not,
+  transition,
+} from 'xstate';
+import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
+import { outboxMachine } from '../../integrations/nats/outbox.ts';
+import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
+import { electionMachine } from '../../machines/consensus/election.ts';
+import { concerns } from '../../machines/node.ts';
+import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { ROOT } from '../source-text.ts';
+import { ANY_EVENT, listUses, type Use } from './wiring.ts';
+
+const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
+  ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
+  { file: 'integrations/nats/corridor/corridor.ts', machine: corridorMachine },
+  { file: 'integrations/nats/outbox.ts', machine: outboxMachine },
+  { file: 'integrations/rsmp/session/session.ts', machine: sessionMachine },
+];
+
+const UNKNOWN_EVENT = 'test.unknown';
+
+/** A machine with another statechart and the actions and guards of the given machine. */
+const rewire = (
+  { implementations: { actions, guards } }: AnyStateMachine,
+  config: Parameters<typeof createMachine>[0],
+): AnyStateMachine => createMachine(config, { actions, guards });
+
+/** Runs one action or guard of a machine with an empty context and an event without a payload. */
+const run = (original: AnyStateMachine, { kind, name, eventType }: Use): void => {
+  // XState selects no transition for `xstate.init`, and no assertion accepts it.
+  const type = [ANY_EVENT, 'xstate.init'].includes(eventType) ? UNKNOWN_EVENT : eventType;
+  const wired = kind === 'guards' ? { guard: name, actions: [] } : { actions: name };
+  const machine = rewire(original, { on: { [type]: wired } });
+  transition(machine, initialTransition(machine)[0], { type });
+};
+
+/** Whether `assertEvent` rejects the event. Other errors come from the missing context and payload. */
+const isRejected = (machine: AnyStateMachine, use: Use): boolean => {
+  try {
+    run(machine, use);
+    return false;
+  } catch (error) {
+    return error instanceof Error && error.message.includes('Expected event ');
+  }
+};
+
+const findMiswired = (machine: AnyStateMachine): string[] => [
+  ...new Set(
+    listUses(machine)
+      .filter((use) => isRejected(machine, use))
+      .map(({ name, eventType }) => `${name} on ${eventType}`),
+  ),
+];
+
+describe.each(MACHINES)('$file', ({ file, machine }) => {
+  const source = readFileSync(join(ROOT, file), 'utf8');
+
+  test('wires each action and guard only to event types that its assertion accepts', () => {
+    expect(findMiswired(machine)).toEqual([]);
+  });
+
+  // An assertion that is inline or not the first statement would escape the test above.
+  test('has assertions only in named actions and guards, which throw on any other event', () => {
+    const asserting = listUses(machine)
+      .filter((use) => isRejected(machine, { ...use, eventType: UNKNOWN_EVENT }))
+      .map(({ kind, name }) => `${kind}.${name}`);
+    expect(new Set(asserting).size).toBe(source.match(/\bassertEvent\(/g)?.length);
+  });
+
+  test('refers to named actions and guards only from its statechart', () => {
+    expect(source).not.toMatch(/\b(enqueue|check)\(/);
+  });
+});
+
+describe('a miswired action or guard', () => {
+  const OTHER = 'clock.due';
+
+  test('throws an error that names the received and the expected event type', () => {
+    const machine = rewire(electionMachine, { on: { [OTHER]: { actions: 'noteVoters' } } });
+    expect(() => transition(machine, initialTransition(machine)[0], { type: OTHER })).toThrow(
+      /"clock\.due".*"replica\.configured"/,
+    );
+  });
+
+  const leaveIdle = { on: { [OTHER]: 'busy' } };
+  test.each([
+    {
+      where: 'on a transition',
+      idle: { on: { [OTHER]: { actions: 'noteVoters' } } },
+      found: `noteVoters on ${OTHER}`,
+    },
+    {
+      where: 'on exit',
+      idle: { ...leaveIdle, exit: 'noteVoters' },
+      found: `noteVoters on ${OTHER}`,
+    },
+    {
+      where: 'on entry to a nested initial state',
+      idle: leaveIdle,
+      busy: { initial: 'inner', states: { inner: { entry: 'noteVoters' } } },
+      found: `noteVoters on ${OTHER}`,
+    },
+    {
+      where: 'on entry to a parallel region that is not the target',
+      idle: { on: { [OTHER]: 'busy.left' } },
+      busy: { type: 'parallel' as const, states: { left: {}, right: { entry: 'noteVoters' } } },
+      found: `noteVoters on ${OTHER}`,
+    },
+    { where: 'at the start', idle: { entry: 'noteVoters' }, found: 'noteVoters on xstate.init' },
+    {
+      where: 'on an eventless transition',
+      idle: { always: { target: 'busy', actions: 'noteVoters' } },
+      found: `noteVoters on ${ANY_EVENT}`,
+    },
+    {
+      where: 'on a delayed transition',
+      idle: { after: { 5: { actions: 'noteVoters' } } },
+      found: 'noteVoters on xstate.after.5.miswired.idle',
+    },
+    {
+      where: 'inside a combined guard',
+      idle: { on: { [OTHER]: { guard: and(['isVoter', not('isTransfer')]) } } },
+      found: `isTransfer on ${OTHER}`,
+    },
+  ])('is found $where', ({ idle, busy = {}, found }) => {
+    const machine = rewire(electionMachine, {
+      id: 'miswired',
+      initial: 'idle',
+      states: { idle, busy },
+    });
+    expect(findMiswired(machine)).toEqual([found]);
+  });
+});
