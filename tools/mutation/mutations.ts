@@ -50,6 +50,19 @@ const calleeOf = (node: Node): string => {
   return String(callee['name'] ?? (callee['property'] as Node | undefined)?.['name'] ?? '');
 };
 
+/** Whether a block consists of a call of `assertEvent` and one more statement. */
+const isAssertionAndOneStatement = (block: Node): boolean => {
+  const [first, ...rest] = block.type === 'BlockStatement' ? (block['body'] as Node[]) : [];
+  const call = first?.['expression'];
+  return isNode(call) && calleeOf(call) === 'assertEvent' && rest.length === 1;
+};
+
+/** Whether the last node of a path is a named or inline guard. */
+const isGuardFunction = (path: readonly Node[]): boolean =>
+  path.at(-1)?.type === 'ArrowFunctionExpression' &&
+  (propertyName(path.at(-2)) === 'guard' ||
+    path.map(propertyName).indexOf('guards') === path.length - 4);
+
 const OPPOSITE: Readonly<Record<string, string>> = {
   '===': '!==',
   '!==': '===',
@@ -87,14 +100,14 @@ export class Mutations {
     if (node.type === 'ObjectExpression') this.#breakAssignment(node, above);
   }
 
-  /** Whether a node is the whole expression that a guard returns. */
+  /** Whether a node is the whole expression that a guard returns, at most after `assertEvent`. */
   #isGuardBody(node: Node, above: readonly Node[]): boolean {
-    const [property, parent] = above.slice(-2);
-    const isArrow = parent?.type === 'ArrowFunctionExpression' && parent['body'] === node;
-    if (!isArrow || node.type === 'BlockStatement') return false;
+    const [block, statement] = above.slice(-2);
+    if (block && statement?.type === 'ReturnStatement' && isAssertionAndOneStatement(block)) {
+      return isGuardFunction(above.slice(0, -2));
+    }
     return (
-      propertyName(property) === 'guard' ||
-      above.map(propertyName).indexOf('guards') === above.length - 4
+      node.type !== 'BlockStatement' && above.at(-1)?.['body'] === node && isGuardFunction(above)
     );
   }
 
@@ -112,15 +125,11 @@ export class Mutations {
     if (!sides.every(isNode)) return;
     const [left, right] = sides as [Node, Node];
     if (node.type === 'LogicalExpression' && operator !== '??') {
-      if (!isForCompiler(this.#textOf(left))) {
-        this.#add('guard', node, this.#textOf(right), `without ${this.#shortText(left)}`);
-      }
-      if (!isForCompiler(this.#textOf(right))) {
-        this.#add('guard', node, this.#textOf(left), `without ${this.#shortText(right)}`);
-      }
+      this.#add('guard', node, this.#textOf(right), `without ${this.#shortText(left)}`);
+      this.#add('guard', node, this.#textOf(left), `without ${this.#shortText(right)}`);
     }
     const flipped = node.type === 'BinaryExpression' ? OPPOSITE[operator] : undefined;
-    if (flipped === undefined || isForCompiler(this.#textOf(node))) return;
+    if (flipped === undefined) return;
     const text = `${this.#textOf(left)} ${flipped} ${this.#textOf(right)}`;
     this.#add('guard', node, text, `${operator} becomes ${flipped}`);
   }
@@ -137,7 +146,9 @@ export class Mutations {
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
-    const other = others[this.#found.length % others.length];
+    // Only target mutants are counted, so that editing a guard or an action renames none of them.
+    const count = this.#found.filter(({ kind }) => kind === 'target').length;
+    const other = others[count % others.length];
     if (other === undefined) return;
     this.#add('target', value, `'#${other}'`, `${name} becomes ${other}`);
     if (propertyName(node) === 'target') this.#remove('target', node, `target ${name} removed`);
@@ -209,10 +220,6 @@ export class Mutations {
     return text.length > 40 ? `${text.slice(0, 39)}…` : text;
   }
 }
-
-/** Comparisons of event types exist for the compiler. Other events never get there. */
-const isForCompiler = (text: string): boolean =>
-  /event\.type/.test(text) || /^'\w+' in event$/.test(text);
 
 /** `next: { … }` is the whole context after a step of the log. */
 const isNextState = (above: readonly Node[]): boolean => propertyName(above.at(-1)) === 'next';
