@@ -5,7 +5,12 @@ const equivalent = {
       'isFromMyLeader: is always false',
       'isFromMyLeader: without event.leader === event.from',
       'isFromMyLeader: === becomes !== (3)',
+      "isFromMyLeader: without event.type !== 'detector.beat'",
+      'isFromMyLeader: !== becomes ===',
     ],
+  'Does the same: hasResigned, which is checked first, excludes this heartbeat.': [
+    "isFromMyLeader: without event.type !== 'detector.beat' || event…",
+  ],
   'Does the same: isOther, which is always checked together with it, excludes this too.': [
     'isEligible: without event.from !== context.id',
   ],
@@ -34,26 +39,32 @@ export const election = {
         'isEligible: without event.term === context.term && context.…',
         'isRepeated: without event.term === context.term',
         'isOther: is always true',
-        'isOther: without event.from !== context.id',
+
         'replica.prepare: guard removed',
         'replica.prepare: guard removed (3)',
         'replica.prepare: guard removed (4)',
         'election.vote: guard removed (4)',
       ],
     'The follower only restarts its timeout, and rows do not wait until it would have expired.': [
-      "isFromMyLeader: without 'from' in event && event.from === conte… (2)",
       'isFromMyLeader: without event.term === context.term',
-      "isFromMyLeader: without 'from' in event && event.from === conte… (3)",
+
       'isFromMyLeader: without event.from === context.leader',
       'isFromMyLeader: === becomes !==',
       'isFromMyLeader: === becomes !== (2)',
       'hasResigned: without event.leader !== event.from',
       'hasResigned: without event.term === context.term',
       'hasResigned: without event.from === context.leader',
+      'hasResigned: without event.from === context.leader && event.…',
       'membership.left: guard removed',
       'detector.beat: target following removed',
       'detector.beat: target following removed (2)',
       'replica.prepare: target following removed (2)',
+    ],
+    'No row checks the state of a follower after a heartbeat from its leader.': [
+      'detector.beat: following becomes election.prospective',
+    ],
+    'No row has a granted vote with a newer term.': [
+      "isNewer: without event.type === 'election.lean'",
     ],
     'No row has a leader whose own vote completes the majority.': [
       'hasQuorum: without voter.node === id',
@@ -84,10 +95,10 @@ export const election = {
       ['replica.appended: action noteLogEnd removed', 'guard: target .follower.leaderless removed'],
     'In rows the newer term of an answer reaches a node that asked, and that of a leader reaches a follower. Other states are not tested for it.':
       [
-        'election.lean: .follower.leaderless becomes election.follower.waiting',
+        'election.lean: .follower.leaderless becomes election.leader',
         'election.lean: target .follower.leaderless removed',
         'election.lean: action advance removed',
-        'target: .follower.following becomes election.leader',
+        'target: .follower.following becomes election.candidate.asking',
         'guard: target .follower.following removed (2)',
         'actions: action advance removed (4)',
         'actions: action noteLeader removed (2)',

@@ -15,7 +15,9 @@ const equivalent = {
   ],
   'Does the same: whoever clears the intersection sees at once that people ordered other lamps.': [
     'orders.changed: .ordered becomes phases.startUp.clearing',
-    'target: ordered becomes phases.startUp.clearing',
+  ],
+  'Does the same: the new target is the initial state of the original target.': [
+    'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
   'Does the same: whether a green is shown is read from the lamps alone.': [
     'takeShown: ...context is not assigned',
@@ -43,8 +45,7 @@ export const phases = {
       'clock.due: guard removed (3)',
     ],
     'The other state goes on to the same decision at once.': [
-      'always: decided becomes phases.green.sensing',
-      'always: decided becomes phases.green.switching (2)',
+      'clock.due: held becomes phases.green.sensing',
     ],
   },
   byHand: {
@@ -56,7 +57,7 @@ export const phases = {
     'No row has the alarm of another machine, or another alarm, come just when it would be taken for the right one.':
       [
         'isCall: is always true',
-        "isCall: without event.id === 'phases:call'",
+
         'clock.due: guard removed',
         'on: guard removed',
         'on: guard removed (2)',

@@ -17,16 +17,24 @@ const equivalent = {
   ],
 };
 
+const returnsToBackup = {
+  'A replica that has a complete snapshot returns from catchingUp to backup in the same step.': [
+    'election.advanced: backup becomes replica.catchingUp',
+  ],
+};
+
 /** Surviving mutants of the replica, by the reason why they survive. */
 export const replica = {
   generated: {
     ...equivalent,
+    ...returnsToBackup,
     'No row has a part of a snapshot arrive from the leader with an older term.': [
       'isOfLeader: without event.term === context.term',
     ],
   },
   byHand: {
     ...equivalent,
+    ...returnsToBackup,
     'No row has a backup learn of a leader from a heartbeat alone.': [
       'isNews: without event.term > term',
       'isNews: without event.from !== leader',
@@ -34,7 +42,7 @@ export const replica = {
     ],
     'No row elects the leader of the present term again.': ['isStale: < becomes <='],
     'No row elects a node that is catching up.': [
-      'election.elected: primary becomes replica.backup (2)',
+      'election.elected: primary becomes replica.catchingUp',
       'election.elected: target primary removed (2)',
       'election.elected: action openTerm removed (2)',
     ],
@@ -49,6 +57,8 @@ export const replica = {
         'election.elected: guard removed (7)',
         'election.elected: action openTerm removed (3)',
         'election.elected: backup becomes replica.draining.drained',
+        'election.elected: backup becomes replica.draining.waiting',
+        'election.elected: backup becomes replica.catchingUp',
         'election.elected: target backup removed (2)',
         'election.elected: action followLeader removed (4)',
         'election.elected: target draining removed',
