@@ -60,6 +60,9 @@ const tests = readFolder('test');
 const all = [...sources, ...tests];
 const within = (...names: string[]) => sources.filter(({ folder }) => names.includes(folder));
 
+/** Whether a file is the package entry point of an integration, such as `greenwave/sumo`. */
+const isEntryPoint = (path: string): boolean => /^integrations\/[^/]+\/index\.ts$/.test(path);
+
 const imports = sources.flatMap((source) =>
   importsOf(source).map((one) => ({ ...one, folder: source.folder })),
 );
@@ -104,9 +107,16 @@ describe('the layers', () => {
     expect(ring()).toEqual([]);
   });
 
+  test('do not import the entry points of integrations, which are for users of the package', () => {
+    const found = imports.filter(({ to }) => isEntryPoint(to));
+    expect(found.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  });
+
   test('have no two folders that import each other, not even in a circle or for a type', () => {
     const links = new Map<string, Set<string>>();
     for (const { from, to, isLocal } of imports) {
+      // No source file imports an entry point, so an entry point cannot be part of a cycle.
+      if (isEntryPoint(from)) continue;
       const [here, there] = [dirname(from), dirname(to)];
       if (isLocal && here !== there) links.set(here, (links.get(here) ?? new Set()).add(there));
     }
@@ -234,6 +244,7 @@ describe('every file', () => {
 
   test('is named by a noun in kebab case, not by its kind', () => {
     const misnamed = all.filter(({ path }) => {
+      if (isEntryPoint(path)) return false;
       const name = basename(path).replace(/(\.test)?\.tsx?$/, '');
       return (
         !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) ||

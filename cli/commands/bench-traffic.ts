@@ -5,19 +5,19 @@
  */
 
 import { once } from 'node:events';
-import { readdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { InvalidArgumentError, Option } from 'commander';
-import { makeTown } from '../../integrations/sumo/benchmark/fresh-towns.ts';
-import { runOwnPrograms } from '../../integrations/sumo/benchmark/own-runs.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { type Run, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
+import { type AnyControl, meansOf, type Row } from '../../integrations/sumo/benchmark/means.ts';
+import {
+  findScenarios,
+  generateScenarios,
+} from '../../integrations/sumo/benchmark/scenario-files.ts';
+import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { OWN_CONTROLS } from '../../integrations/sumo/own-programs.ts';
-import { readScenario } from '../../integrations/sumo/scenario.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readFailure } from '../../runtime/files/system-errors.ts';
 import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
@@ -28,7 +28,7 @@ import {
   seedRange,
   wholeNumber,
 } from '../options/options.ts';
-import { type AnyControl, meansOf, type Row, tableOf } from '../output/benchmark-means.ts';
+import { tableOf } from '../output/benchmark-table.ts';
 import { rounded, timeText } from '../output/drive-text.ts';
 import { CITY_FLAGS } from './simulate.ts';
 
@@ -85,7 +85,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .addOption(
     new Option('--sense <level>', 'what nodes know of the traffic')
       .choices(SENSING)
-      .default('vehicles'),
+      .default(DRIVE_DEFAULTS.sensing),
   )
   .addOption(
     new Option('--amber <seconds>', 'yellow; of one scenario as NAME=SECONDS; repeatable')
@@ -96,10 +96,15 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     '--red-clearance <seconds>',
     'red of all after yellow, or `network`: that of each signal',
     redClearance,
-    0,
+    DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green', seconds, 5)
-  .option('--teleport <seconds>', 'when SUMO removes stuck vehicles; 0 for never', seconds, 300)
+  .option('--min-green <seconds>', 'minimum green', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option(
+    '--teleport <seconds>',
+    'when SUMO removes stuck vehicles; 0 for never',
+    seconds,
+    DRIVE_DEFAULTS.teleportAfterS,
+  )
   .addOption(reachOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
@@ -125,101 +130,38 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
   const { heldOut } = options;
   const files =
     heldOut === undefined
-      ? await scenariosIn(folder)
-      : await asOperatorError(() => makeTowns(folder, heldOut, options.towns));
+      ? await findScenarios(folder)
+      : await generateScenarios(folder, {
+          seed: heldOut,
+          count: options.towns,
+          onGenerated: (name) => process.stderr.write(`${name} is made\n`),
+        });
+  const results = runBenchmark(files, {
+    controls: options.controls,
+    seeds: options.seeds,
+    amberOf: (scenario) => options.amber.of.get(scenario) ?? options.amber.everywhere,
+    redClearanceS: options.redClearance,
+    teleportAfterS: options.teleport,
+    rootDirectory: options.reach,
+    drive: (run) => runDrive(run, options),
+  });
   const print = printer();
   const rows: Row[] = [];
-  for (const file of files) {
-    for (const control of options.controls) {
-      for (const seed of options.seeds) {
-        const row = await rowOf(file, { control, seed }, options);
-        rows.push(row);
-        const told = `${row.scenario} ${control} seed ${seed}: ${row.meanDelayS.toFixed(1)} s`;
-        if (options.json) print(JSON.stringify(rounded(row)));
-        else process.stderr.write(`${told}\n`);
-      }
-    }
+  for await (const row of results) {
+    rows.push(row);
+    const { scenario, control, seed, meanDelayS } = row;
+    if (options.json) print(JSON.stringify(rounded(row)));
+    else process.stderr.write(`${scenario} ${control} seed ${seed}: ${meanDelayS.toFixed(1)} s\n`);
   }
-  const means = meansOf(rows);
+  const means = meansOf(rows).map(rounded);
   if (options.json) print(JSON.stringify({ settings: settingsOf(options), means }));
   else print(`${words(options)}\n${tableOf(means, options.controls)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 
-/** Towns from a seed, in a folder that is empty or new. */
-const makeTowns = async (folder: string, seed: string, count: number): Promise<string[]> => {
-  const present = await readdir(folder).catch((error) => {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw new OperatorError(`${folder} cannot be used as a folder for towns; name a new one`);
-  });
-  if (present.length > 0) {
-    throw new OperatorError(
-      `${folder} has files already; name a new folder, or leave out --held-out to use its scenarios`,
-    );
-  }
-  const files: string[] = [];
-  for (let k = 1; k <= count; k += 1) {
-    const name = `town-${`${k}`.padStart(2, '0')}`;
-    files.push(await makeTown(folder, seed, name));
-    process.stderr.write(`${name} is made\n`);
-  }
-  return files;
-};
-
-const scenariosIn = async (folder: string): Promise<string[]> => {
-  const names = await readdir(folder).catch((error) => {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a folder`);
-    if (code === 'ENOENT') throw new OperatorError(`there is no folder ${folder}`);
-    throw new OperatorError(readFailure(folder, error));
-  });
-  const within = await Promise.all(
-    names.map(async (name) => {
-      const path = join(folder, name);
-      // Symbolic links to folders count as folders; broken links are skipped.
-      const about = await stat(path).catch(() => undefined);
-      if (!about?.isDirectory()) return about ? [path] : [];
-      return (await readdir(path)).map((file) => join(path, file));
-    }),
-  );
-  const files = within
-    .flat()
-    .filter((file) => file.endsWith('.sumocfg'))
-    .sort();
-  if (files.length > 0) return files;
-  throw new OperatorError(`${folder}: there is no .sumocfg in it, nor in a folder of it`);
-};
-
-const nameOf = (file: string): string => basename(file, '.sumocfg');
-
-const rowOf = async (
-  file: string,
-  { control, seed }: { control: AnyControl; seed: number },
-  options: Options,
-): Promise<Row> => {
-  const scenario = nameOf(file);
-  const amberS = options.amber.of.get(scenario) ?? options.amber.everywhere;
-  const own = OWN_CONTROLS.find((one) => one === control);
-  if (own === undefined) {
-    return { ...(await runDrive(file, { control, seed, amberS }, options)), scenario };
-  }
-  const teleportS = options.teleport === 0 ? -1 : options.teleport;
-  const figures = await asOperatorError(async () =>
-    runOwnPrograms(await readScenario(file, options), {
-      control: own,
-      seed,
-      teleportS,
-      amberS,
-      redClearanceS: options.redClearance === 'network' ? 0 : options.redClearance,
-    }),
-  );
-  return { scenario, control, seed, ...figures };
-};
-
 /** Each run has a process of its own, because a city leaves much memory to collect. */
 const runDrive = async (
-  file: string,
-  run: { control: AnyControl; seed: number; amberS: number | undefined },
+  { file, ...run }: Run,
   { sense, redClearance, minGreen, teleport, reach }: Options,
 ): Promise<Row> => {
   const args = [

@@ -5,33 +5,30 @@
  */
 import { basename } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { splitCity } from '../../integrations/nats/split/split-city.ts';
 import {
-  type DiagramsWanted,
+  DRIVE_DEFAULTS,
   type DriveOptions,
-  type DriveOutcome,
-  drive,
-} from '../../integrations/sumo/drive/drive-run.ts';
-import {
-  filedDistrict,
-  MIN_GREEN_S,
-  soundDistrict,
-} from '../../integrations/sumo/drive/driven-district.ts';
-import { type Fault, readFaults } from '../../integrations/sumo/drive/fault-script.ts';
+  SEED_MAX,
+} from '../../integrations/sumo/drive/drive-options.ts';
+import { type DriveSetup, drive } from '../../integrations/sumo/drive/drive-run.ts';
+import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { warningText } from '../../integrations/sumo/warnings.ts';
 import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import { jsonPrinter, printer, rerunWith } from '../../runtime/io/process-io.ts';
 import type { Span } from '../../simulation/traffic/lamp-strip.ts';
-import { corridorThrough } from '../../visualizer/diagrams/diagrams.ts';
+import { defaultSpan } from '../../visualizer/diagrams/default-span.ts';
+import {
+  corridorThrough,
+  type DiagramOptions,
+  drawDiagrams,
+} from '../../visualizer/diagrams/diagrams.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption, redClearance, seconds, wholeNumber } from '../options/options.ts';
-import { type DriveSettings, rounded, settingsOf, textOf } from '../output/drive-text.ts';
+import { type DriveSettings, jsonFigures, settingsOf, textOf } from '../output/drive-text.ts';
 import { progress } from '../output/progress.ts';
 import { CITY_FLAGS } from './simulate.ts';
 
@@ -63,22 +60,36 @@ const list = (text: string, before: readonly string[]): string[] => [...before, 
 
 export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .argument('<scenario>', 'a SUMO configuration, SCENARIO.sumocfg')
-  .addOption(new Option('--control <how>', 'kind of control').choices(CONTROLS).default('adaptive'))
+  .addOption(
+    new Option('--control <how>', 'kind of control')
+      .choices(CONTROLS)
+      .default(DRIVE_DEFAULTS.control),
+  )
   .addOption(
     new Option('--sense <level>', 'what nodes know of the traffic')
       .choices(SENSING)
-      .default('vehicles'),
+      .default(DRIVE_DEFAULTS.sensing),
   )
-  .option('--seed <number>', 'seed of SUMO and of the nodes', wholeNumber(0, 2 ** 31 - 1), 1)
+  .option(
+    '--seed <number>',
+    'seed of SUMO and of the nodes',
+    wholeNumber(0, SEED_MAX),
+    DRIVE_DEFAULTS.seed,
+  )
   .option('--amber <seconds>', 'yellow, but for pedestrians (default: the network’s)', seconds)
   .option(
     '--red-clearance <seconds>',
     'red of all after yellow, or `network`: that of each signal',
     redClearance,
-    0,
+    DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green', seconds, MIN_GREEN_S)
-  .option('--teleport <seconds>', 'when SUMO removes stuck vehicles; 0 for never', seconds, 300)
+  .option('--min-green <seconds>', 'minimum green', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option(
+    '--teleport <seconds>',
+    'when SUMO removes stuck vehicles; 0 for never',
+    seconds,
+    DRIVE_DEFAULTS.teleportAfterS,
+  )
   .option('--no-forecasts', 'nodes ignore what their neighbours report of vehicles on the way')
   .option(
     '--most <count>',
@@ -141,13 +152,20 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   });
 
 const run = async (file: string, options: Options): Promise<boolean> => {
-  const outcome = await asOperatorError(() => driveScenario(file, options));
+  const setup = await asOperatorError(() =>
+    prepareDrive(file, toDriveOptions(options), printImportWarnings),
+  );
+  const diagrams = prepareDiagrams(setup, options);
+  const outcome = await asOperatorError(() =>
+    drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
+  );
+  const drawn = diagrams ? await drawDiagrams(outcome.recording, setup.district, diagrams) : [];
   const print = printer();
   const settings = settingsOf(options);
-  const { findings, ...figures } = outcome;
-  if (options.json) print(JSON.stringify({ scenario: file, ...settings, ...rounded(figures) }));
-  else print(textOf(outcome, settings));
-  for (const finding of findings) process.stderr.write(`unsafe: ${finding}\n`);
+  if (options.json)
+    print(JSON.stringify({ scenario: file, ...settings, ...jsonFigures(outcome, drawn) }));
+  else print(textOf(outcome, settings, drawn));
+  for (const finding of outcome.findings) process.stderr.write(`unsafe: ${finding}\n`);
   if (outcome.vehicles === 0) {
     process.stderr.write(
       `warning: no vehicle began a trip: look at the routes that ${file} names, and at its begin and end\n`,
@@ -157,81 +175,56 @@ const run = async (file: string, options: Options): Promise<boolean> => {
   return outcome.unsafe === 0;
 };
 
-/** Of the import of the network. */
-const WARNINGS_SHOWN_MAX = 10;
+const toDriveOptions = (options: Options): DriveOptions => ({
+  control: options.control,
+  sensing: options.sense,
+  seed: options.seed,
+  amberS: options.amber,
+  redClearanceS: options.redClearance,
+  minGreenS: options.minGreen,
+  teleportAfterS: options.teleport,
+  useForecasts: options.forecasts,
+  maxDistrictSize: options.most,
+  endS: options.until,
+  rootDirectory: options.reach,
+  killNodes: options.kill,
+  cutLinks: options.cut,
+  eventLogDirectory: options.eventLog,
+  onJournalLine: options.journal && jsonPrinter(),
+  onProgress: progressPrinter(),
+});
 
-const driveScenario = async (file: string, options: Options): Promise<DriveOutcome> => {
-  const scenario = await readScenario(file, options);
-  const { beginS } = scenario;
-  if (options.until !== undefined && options.until <= beginS) {
-    throw new OperatorError(`--until must be after ${beginS} s, when the scenario begins`);
+const IMPORT_WARNINGS_SHOWN_MAX = 10;
+
+const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
+  for (const { location, message } of warnings.slice(0, IMPORT_WARNINGS_SHOWN_MAX)) {
+    process.stderr.write(`warning: ${location}: ${message}\n`);
   }
-  const filed = filedDistrict(scenario, options, (warnings) => {
-    for (const { place, message } of warnings.slice(0, WARNINGS_SHOWN_MAX)) {
-      process.stderr.write(`warning: ${place}: ${message}\n`);
-    }
-    const more = warnings.length - WARNINGS_SHOWN_MAX;
-    if (more > 0) process.stderr.write(`and ${more} more, which greenwave import shows\n`);
-  });
-  const district = soundDistrict(filed, scenario);
-  const faults = readFaults(options, district);
-  const { most } = options;
-  if (most !== undefined && faults.length > 0) {
-    throw new OperatorError('--kill and --cut are for one district: leave out --most');
-  }
-  const parts =
-    most === undefined
-      ? [district]
-      : splitCity(filed, most).districts.map((part) => soundDistrict(part, scenario));
-  return drive({
-    scenario,
-    district,
-    parts,
-    sensing: options.sense,
-    seed: options.seed,
-    endS: options.until ?? scenario.endS,
-    teleportS: options.teleport === 0 ? -1 : options.teleport,
-    faults,
-    diagrams: diagramsOf(scenario, district, options, faults),
-    eventLog: options.eventLog,
-    progress: tellProgress(scenario),
-    ...(options.gui && { gui: true }),
-    ...(options.journal && { journal: jsonPrinter() }),
-  });
+  const more = warnings.length - IMPORT_WARNINGS_SHOWN_MAX;
+  if (more > 0) process.stderr.write(`and ${more} more, which greenwave import shows\n`);
 };
 
-const tellProgress = ({ beginS }: SumoScenario): NonNullable<DriveOptions['progress']> => {
-  const tell = progress();
-  return (timeS, endS) =>
-    tell(() => {
-      const whole = endS === undefined ? '' : ` of ${endS - beginS}`;
-      return `${Math.round(timeS - beginS)}${whole} s simulated`;
-    });
+const progressPrinter = (): DriveOptions['onProgress'] => {
+  const report = progress();
+  return ({ simulatedS, totalS }) =>
+    report(
+      () => `${Math.round(simulatedS)}${totalS === undefined ? '' : ` of ${totalS}`} s simulated`,
+    );
 };
 
-/**
- * The time-space diagram shows ten minutes by default: around the first fault, or in the middle of
- * the run.
- */
-const SHOWN_S = 600;
-const BEFORE_FAULT_S = 120;
-
-const diagramsOf = (
-  { file, beginS, endS }: SumoScenario,
-  district: District,
-  { svg, corridor, span, until, control, sense, seed }: Options,
-  [fault]: readonly Fault[],
-): DiagramsWanted | undefined => {
+/** Validates the diagram options before the run, which may take hours. */
+const prepareDiagrams = (
+  setup: DriveSetup,
+  { svg, corridor, span, control, sense, seed }: Options,
+): DiagramOptions | undefined => {
   if (svg === undefined) return undefined;
   makeWritableFolder(svg);
-  const lastS = Math.max(SHOWN_S, (until ?? endS ?? beginS + 2 * SHOWN_S) - beginS);
-  const startS = fault ? fault.atS - BEFORE_FAULT_S : (lastS - SHOWN_S) / 2;
-  const fromMs = 1000 * Math.max(0, Math.min(startS, lastS - SHOWN_S));
   return {
     folder: svg,
-    corridor: corridorThrough(district, corridor),
-    span: span ?? { fromMs, toMs: fromMs + SHOWN_S * 1000 },
-    title: basename(file, '.sumocfg'),
+    corridor: corridorThrough(setup.district, corridor),
+    span: span ?? defaultSpan(setup),
+    title: basename(setup.scenario.file, '.sumocfg'),
     subtitle: `${control} control, sensing ${sense}, seed ${seed}`,
+    beginS: setup.scenario.beginS,
   };
 };

@@ -9,9 +9,11 @@ import { sumoExport } from '../../integrations/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { assertWritableFile, writeFailure } from '../../runtime/files/system-errors.ts';
+import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { writing } from '../../runtime/files/written-district.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { counted } from '../output/counted-noun.ts';
 
 interface ExportArguments {
   readonly output: string;
@@ -122,13 +124,3 @@ const exported = async (
   if (geojson) return geojsonExport(district, { origin, status });
   throw new OperatorError('name a format: --sumo NET.net.xml or --geojson');
 };
-
-const writing = (output: string, act: () => void) => {
-  try {
-    act();
-  } catch (error) {
-    throw new OperatorError(writeFailure(output, error));
-  }
-};
-
-const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -3,21 +3,28 @@
  * a UTDF file of Synchro, as a district file. The summary and the warnings go to standard error, so
  * that the file itself may go to standard output.
  */
-import { basename } from 'node:path';
-import Table from 'cli-table3';
 import { Option } from 'commander';
-import { pathText } from '../../protocol/assert.ts';
-import { checkCity } from '../../protocol/district/check-city.ts';
-import { checkDistrict } from '../../protocol/district/check-district.ts';
+import {
+  IMPORT_RANGES,
+  importSumo,
+  type SumoImportOptions,
+} from '../../integrations/sumo/import/import-sumo.ts';
+import {
+  assertPlanOptions,
+  importSynchro,
+  isUtdfFile,
+  notUtdfError,
+} from '../../integrations/synchro/import-synchro.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { districtPieces } from '../../runtime/files/district-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { schemaFrom, writeDistrict, writing } from '../../runtime/files/written-district.ts';
-import type { Import } from '../../runtime/import/imported-district.ts';
+import { type ImportResult, isCity } from '../../runtime/import/import-result.ts';
+import type { NumberRange } from '../../runtime/option-checks.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { importFile } from '../options/import-file.ts';
 import { reachOption } from '../options/options.ts';
+import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type Outlet, standard } from '../output/outlet.ts';
 
 /** The options as typed. Numbers are still text, so that an error can name the option. */
@@ -83,127 +90,69 @@ export const runImport = async (
   outlet: Outlet = standard,
 ): Promise<void> => {
   const { output = '-', json = false } = options;
-  const wanted = timesOf(options);
+  const times = parseTimes(options);
   if (json && output === '-') {
     throw new OperatorError('--json needs -o FILE: the district is on standard output already');
   }
   if (output !== '-') writing(output, () => assertWritableFile(output));
-  const name = options.name ?? nameOf(file);
-  const schema = output === '-' ? SCHEMA_URL : schemaFrom(output);
-  const made = await importFile(file, {
-    ...wanted,
-    name,
-    schema,
-    reach: options.reach,
-    plan: options.plan,
-    planFiles: options.planFiles ?? [],
-  });
-  const { length: count } = made.district.intersections;
-  const isCity = count > INTERSECTIONS_MAX;
-  const result = isCity ? checkCity(made.district) : checkDistrict(made.district);
-  if ('problems' in result) {
-    const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
-    throw new OperatorError(`${file} makes no sound district:\n${list.join('\n')}`);
+  const result = await importFile(file, options, times);
+  // A city file is input for `greenwave split`, and does not match the district schema.
+  const needsSplit = isCity(result.district);
+  const $schema = output === '-' ? SCHEMA_URL : schemaFrom(output);
+  const district = needsSplit ? result.district : { $schema, ...result.district };
+  if (output === '-') for (const piece of districtPieces(district)) outlet.text(piece);
+  else writeDistrict(output, district);
+  if (json) outlet.text(`${JSON.stringify(summariseImport(result))}\n`);
+  else outlet.told(formatImport(result, output));
+  if (needsSplit && !json) outlet.told(cityAdvice(output));
+};
+
+/** Selects the importer by the content of the file, and rejects the other importer's options. */
+const importFile = async (
+  file: string,
+  { name, reach, plan, planFiles = [] }: ImportArguments,
+  times: SumoImportOptions,
+): Promise<ImportResult> => {
+  assertPlanOptions({ plan, planFiles });
+  if (await isUtdfFile(file)) {
+    if (Object.keys(times).length > 0) {
+      throw new OperatorError(
+        `${file} has ambers, clearances and minimum greens of its own: leave out --amber, --red-clearance, --min-green and --as-filed`,
+      );
+    }
+    return importSynchro(file, { name, plan, planFiles });
   }
-  if (output === '-') for (const piece of districtPieces(made.district)) outlet.text(piece);
-  else writeDistrict(output, made.district);
-  if (json) outlet.text(`${JSON.stringify(summaryOf(made))}\n`);
-  else outlet.told(report(made, output));
-  if (isCity && !json) outlet.told(cityAdvice(output));
+  if (planFiles.length > 0) throw notUtdfError(file);
+  if (plan !== undefined) {
+    throw new OperatorError(`--plan is for Synchro’s files, and ${file} is none; leave it out`);
+  }
+  return importSumo(file, { ...times, name, rootDirectory: reach });
 };
 
 /** Nodes cannot run so many intersections together. */
 const cityAdvice = (output: string): string =>
   `a district has at most ${INTERSECTIONS_MAX} intersections: cut the city next (greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER)\n`;
 
-const timesOf = ({ amber, redClearance, minGreen, asFiled }: ImportArguments) => ({
-  ...(asFiled && { asFiled }),
-  ...(amber !== undefined && { amberS: seconds('--amber', amber, [0.1, 600]) }),
+const parseTimes = ({
+  amber,
+  redClearance,
+  minGreen,
+  asFiled,
+}: ImportArguments): SumoImportOptions => ({
+  ...(asFiled && { keepClearanceTimes: true }),
+  ...(amber !== undefined && { amberS: parseSeconds('--amber', amber, IMPORT_RANGES.amberS) }),
   ...(redClearance !== undefined && {
-    redClearanceS: seconds('--red-clearance', redClearance, [0, 60]),
+    redClearanceS: parseSeconds('--red-clearance', redClearance, IMPORT_RANGES.redClearanceS),
   }),
-  ...(minGreen !== undefined && { minGreenS: seconds('--min-green', minGreen, [0.1, 600]) }),
+  ...(minGreen !== undefined && {
+    minGreenS: parseSeconds('--min-green', minGreen, IMPORT_RANGES.minGreenS),
+  }),
 });
 
-const seconds = (option: string, text: string, [least, most]: [number, number]): number => {
+const parseSeconds = (option: string, text: string, { min, max }: NumberRange): number => {
   const value = text.trim() === '' ? Number.NaN : Number(text);
-  if (value >= least && value <= most) return value;
-  throw new OperatorError(`${option} must be from ${least} to ${most} seconds, but is “${text}”`);
+  if (value >= min && value <= max) return value;
+  throw new OperatorError(`${option} must be from ${min} to ${max} seconds, but is “${text}”`);
 };
-
-const NAME_MAX = 64;
-
-/** A district name from the name of the network file, within its allowed length. */
-const nameOf = (file: string): string =>
-  basename(file)
-    .replace(/(\.sumocfg|\.csv|\.osm(\.gz)?|(\.net)?(\.xml)?(\.gz)?)$/i, '')
-    .slice(0, NAME_MAX) || 'district';
 
 const SCHEMA_URL = 'https://greenwave.example/schema/district.json';
-
-const summaryOf = ({ district, warnings }: Import) => {
-  const rows = district.intersections.map((intersection) => {
-    const {
-      id,
-      node,
-      groups,
-      stages,
-      conflicts,
-      yields,
-      merges = [],
-      programs = [],
-    } = intersection;
-    return {
-      id,
-      node,
-      groups: groups.length,
-      stages: stages.length,
-      programs: programs.length,
-      conflicts: conflicts.length,
-      yields: yields.length,
-      merges: merges.length,
-    };
-  });
-  const plans = district.plans?.map(({ id, cycleS, intersections }) => ({
-    id,
-    cycleS,
-    intersections: intersections.length,
-  }));
-  const links = district.links?.length ?? 0;
-  return { name: district.name, intersections: rows, links, plans, warnings };
-};
-
-const ID_SHOWN_MAX = 40;
-const ROWS_SHOWN_MAX = 50;
-
-const report = (made: Import, output: string): string => {
-  const { name, intersections, links, plans = [], warnings } = summaryOf(made);
-  const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
-  const table = new Table({
-    head: ['intersection', 'node', ...columns],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const row of intersections.slice(0, ROWS_SHOWN_MAX)) {
-    const shown = row.id.length > ID_SHOWN_MAX ? `${row.id.slice(0, ID_SHOWN_MAX)}…` : row.id;
-    table.push([shown, row.node ?? '', ...columns.map((column) => `${row[column]}`)]);
-  }
-  const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
-  const more = hidden > 0 ? `and ${counted(hidden, 'more intersection')}\n` : '';
-  const told = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
-  for (const { id, cycleS, intersections: count } of plans) {
-    const next =
-      count < intersections.length ? 'add the others before you give it hours' : 'no hours yet';
-    told.push(
-      `plan ${id}: cycle ${cycleS} s, ${count} of ${counted(intersections.length, 'intersection')}; ${next}\n`,
-    );
-  }
-  const counts = [
-    counted(intersections.length, 'intersection'),
-    counted(links, 'link'),
-    counted(warnings.length, 'warning'),
-  ];
-  const where = output === '-' ? '' : `, written to ${output}`;
-  return `${table.toString()}\n${more}${told.join('')}${name}: ${counts.join(', ')}${where}\n`;
-};
-
-const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;

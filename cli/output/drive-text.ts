@@ -52,9 +52,26 @@ export const rounded = <T extends object>(figures: T): T =>
     ]),
   ) as T;
 
+/** Returns the figures that `--json` prints, with the diagram paths in place of the recording. */
+export const jsonFigures = (
+  { findings, ...figures }: DriveOutcome,
+  diagrams: readonly string[],
+): object =>
+  rounded(
+    Object.fromEntries(
+      Object.entries(figures).map(([key, value]) =>
+        key === 'recording' ? ['diagrams', diagrams] : [key, value],
+      ),
+    ),
+  );
+
 const s = (value: number): string => value.toFixed(1);
 
-export const textOf = (outcome: DriveOutcome, settings: ReturnType<typeof settingsOf>): string => {
+export const textOf = (
+  outcome: DriveOutcome,
+  settings: ReturnType<typeof settingsOf>,
+  diagrams: readonly string[],
+): string => {
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
   const deaf = settings.forecasts ? '' : ', without neighbours’ forecasts';
@@ -78,7 +95,7 @@ export const textOf = (outcome: DriveOutcome, settings: ReturnType<typeof settin
         ]
       : []),
     ...deedsIn(outcome),
-    ...outcome.diagrams.map((file) => `drawn: ${file}`),
+    ...diagrams.map((file) => `drawn: ${file}`),
     planningIn(outcome),
     `unsafe: ${outcome.unsafe}; took ${s(outcome.wallS)} s, of which SUMO ${s(outcome.sumoS)} s; ${outcome.memoryMB.toFixed(0)} MB`,
   ].join('\n');

@@ -1,13 +1,14 @@
 /** Where the rows of measures go: to a file for each measure, or to standard output. */
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Measure, Row } from '../../integrations/event-log/measures/measure.ts';
+import type { MeasureRow } from '../../integrations/event-log/measures/compute-measures.ts';
+import type { MeasureInfo, Row } from '../../integrations/event-log/measures/measure.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeWritableFolder, writeFailure } from '../../runtime/files/system-errors.ts';
 import { csvHeader, csvLine, jsonLine, tableOf } from './row-text.ts';
 
 export interface RowOutlet {
-  readonly give: (measure: Measure, row: Row) => void;
+  readonly write: (row: MeasureRow) => void;
   /** After the last row. */
   readonly end: () => void;
 }
@@ -15,21 +16,23 @@ export interface RowOutlet {
 /** A file for each measure, which has its header even if there are no rows. */
 export const toFiles = (
   folder: string,
-  measures: readonly Measure[],
+  measures: readonly MeasureInfo[],
   isJson: boolean,
 ): RowOutlet => {
   makeWritableFolder(folder);
-  const fileOf = (measure: Measure): LineFile => {
+  const fileOf = (measure: MeasureInfo): LineFile => {
     const file = new LineFile(join(folder, `${measure.name}.${isJson ? 'jsonl' : 'csv'}`));
     if (!isJson) file.write(csvHeader(measure));
     return file;
   };
-  const files = new Map(measures.map((measure) => [measure, fileOf(measure)]));
+  const files = new Map(measures.map((info) => [info.name, { info, file: fileOf(info) }]));
   return {
-    give: (measure, row) =>
-      files.get(measure)?.write(isJson ? jsonLine(row) : csvLine(measure, row)),
+    write: ({ measure, values }) => {
+      const target = files.get(measure);
+      target?.file.write(isJson ? jsonLine(values) : csvLine(target.info, values));
+    },
     end: () => {
-      for (const file of files.values()) file.end();
+      for (const { file } of files.values()) file.end();
     },
   };
 };
@@ -71,25 +74,27 @@ type Print = (line: string) => void;
 
 /** Each row names its measure. */
 export const toJsonLines = (print: Print): RowOutlet => ({
-  give: ({ name }, row) => print(jsonLine({ measure: name, ...row })),
+  write: ({ measure, values }) => print(jsonLine({ measure, ...values })),
   end: () => {},
 });
 
 /** One table, or several with their names above and an empty line between. */
-export const toCsv = (print: Print, measures: readonly Measure[]): RowOutlet => {
+export const toCsv = (print: Print, measures: readonly MeasureInfo[]): RowOutlet => {
   const [only, ...others] = measures;
-  let last: Measure | undefined;
+  let last: MeasureInfo | undefined;
   if (only && others.length === 0) {
     last = only;
     print(csvHeader(only));
   }
   return {
-    give: (measure, row) => {
+    write: (row) => {
+      const measure = measures.find(({ name }) => name === row.measure);
+      if (!measure) return;
       if (measure !== last) {
         print(`${last ? '\n' : ''}${measure.name}\n${csvHeader(measure)}`);
         last = measure;
       }
-      print(csvLine(measure, row));
+      print(csvLine(measure, row.values));
     },
     end: () => {},
   };
@@ -98,20 +103,22 @@ export const toCsv = (print: Print, measures: readonly Measure[]): RowOutlet => 
 /** Tables for people, of which only the first rows are shown. */
 export const toTables = (
   print: Print,
-  measures: readonly Measure[],
+  measures: readonly MeasureInfo[],
   rowsMax: number,
 ): RowOutlet => {
-  const tables = new Map(measures.map((measure) => [measure, { rows: [] as Row[], count: 0 }]));
+  const tables = new Map(
+    measures.map((measure) => [measure.name, { measure, rows: [] as Row[], count: 0 }]),
+  );
   return {
-    give: (measure, row) => {
+    write: ({ measure, values }) => {
       const table = tables.get(measure);
       if (!table) return;
       table.count += 1;
-      if (table.count <= rowsMax) table.rows.push(row);
+      if (table.count <= rowsMax) table.rows.push(values);
     },
     end: () => {
       let isShortened = false;
-      for (const [measure, { rows, count }] of tables) {
+      for (const { measure, rows, count } of tables.values()) {
         isShortened ||= count > rows.length;
         const title = `${measure.name}: ${measure.title}`;
         const more = count > rows.length ? `\n  and ${count - rows.length} more rows` : '';

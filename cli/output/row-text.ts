@@ -1,6 +1,6 @@
 /** Rows of measures as text: for spreadsheets, for programs and for people. */
 import Table from 'cli-table3';
-import type { Measure, Row, Value } from '../../integrations/event-log/measures/measure.ts';
+import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
 
 /** As the cabinet's clock showed it, without an offset to UTC. */
 const timeText = (time: Date): string =>
@@ -24,9 +24,9 @@ const fieldText = (value: Value): string => {
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 };
 
-export const csvHeader = ({ columns }: Measure): string => columns.join(',');
+export const csvHeader = ({ columns }: MeasureInfo): string => columns.join(',');
 
-export const csvLine = ({ columns }: Measure, row: Row): string =>
+export const csvLine = ({ columns }: MeasureInfo, row: Row): string =>
   columns.map((column) => fieldText(row[column] ?? null)).join(',');
 
 /** Cabinets that have a number have it as a number, as in the logs. */
@@ -44,7 +44,7 @@ export const jsonLine = (row: Row): string =>
 const cellText = (value: Value): string =>
   typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : fieldText(value);
 
-export const tableOf = ({ columns }: Measure, rows: readonly Row[]): string => {
+export const tableOf = ({ columns }: MeasureInfo, rows: readonly Row[]): string => {
   const table = new Table({ head: [...columns], style: { head: [], border: [], compact: true } });
   for (const row of rows) table.push(columns.map((column) => cellText(row[column] ?? null)));
   return table.toString();

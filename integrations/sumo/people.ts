@@ -7,17 +7,11 @@
  */
 import type { PeopleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { WaitingPerson } from '../../simulation/traffic/people-waits.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
 import { type Observations, watch } from './traci/observations.ts';
 import { edge, person } from './traci/variables.ts';
-
-/** Somebody who stands before a crossing with lights. */
-export interface WaitingPerson {
-  readonly person: string;
-  readonly intersection: string;
-  readonly group: string;
-}
 
 export interface PeopleSensor {
   /** Commands before the first step. */

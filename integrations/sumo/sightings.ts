@@ -3,20 +3,11 @@
  * Figures and diagrams of a run are made of these; nodes never get them.
  */
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Sighting } from '../../simulation/traffic/sighting.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { Command } from './traci/commands.ts';
 import { type Observations, watch } from './traci/observations.ts';
 import { vehicle } from './traci/variables.ts';
-
-/** A vehicle and the signal group that it comes to next. */
-export interface Sighting {
-  readonly vehicle: string;
-  readonly intersection: string;
-  readonly group: string;
-  /** The distance to the stop line. In metres. */
-  readonly distanceM: number;
-  readonly speedMps: number;
-}
 
 export interface SightingSensor {
   /** Commands before the first step, for the vehicles that are already driving. */

@@ -3,7 +3,7 @@
  * barriers, so a wrong number in the file would otherwise become a gap in the table of conflicts.
  */
 
-import { COMPASS } from '../sumo/import/approach-names.ts';
+import { COMPASS } from '../../runtime/import/group-names.ts';
 import { type Controller, HEADINGS, type Movement } from './controllers.ts';
 import { exitOf, runTogether } from './signal-groups.ts';
 

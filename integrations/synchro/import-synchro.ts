@@ -1,144 +1,92 @@
-/**
- * Makes a district of a UTDF file, in which Synchro keeps streets and signal timing: one intersection
- * for each controller, with the phases, ambers, clearances, cycle and offset of the file.
- */
-import { CITY_INTERSECTIONS_MAX, type Timetable } from '../../protocol/district/district.ts';
-import { timetableProblems } from '../../protocol/district/timetable.ts';
+/** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
+import { basename } from 'node:path';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import {
-  type Import,
-  importedDistrict,
-  type Named,
-  type Warning,
-} from '../../runtime/import/imported-district.ts';
-import { type Controller, controllersOf, type Movement, within } from './controllers.ts';
-import { crossingGreens } from './crossing-greens.ts';
-import { lampsOf, relationsOf } from './signal-groups.ts';
-import { stagingOf } from './stages.ts';
-import { type Served, streetsOf, unitsOf } from './streets.ts';
-import { readTables, SynchroError, type Tables } from './tables.ts';
-import { districtPlans, type TimingPlan, timingPlansOf } from './timing-plans.ts';
+  defaultDistrictName,
+  type ImportResult,
+  validateImport,
+  withImportErrors,
+} from '../../runtime/import/import-result.ts';
+import { controllersOf } from './controllers.ts';
+import { importUtdf } from './import-utdf.ts';
+import { isUtdf, readTables, SynchroError } from './tables.ts';
+import { type TimingPlan, timingPlansOf } from './timing-plans.ts';
+import { utdfText } from './utdf-text.ts';
 
-export interface SynchroOptions extends Named {
-  /** The only timing plan to import. Default: the first, and of the others what fits to it. */
-  readonly plan?: string;
-  /** Plans from other files of the same streets, and the id of this file’s plan if it has none. */
-  readonly more?: { readonly ownId: string; readonly plans: readonly TimingPlan[] };
+/** Options of {@link importSynchro}. */
+export interface SynchroImportOptions {
+  /** The name of the district. Default: the file name without its extension. */
+  readonly name?: string | undefined;
+  /**
+   * The id of the only timing plan to import. Default: the first plan, plus every other plan that
+   * is compatible with it.
+   */
+  readonly plan?: string | undefined;
+  /** UTDF files with more timing plans for the same streets. Cannot be combined with `plan`. */
+  readonly planFiles?: readonly string[] | undefined;
 }
 
-/** Throws `SynchroError` when the file is incomplete or has no signals. */
-export const importSynchro = (text: string, { plan, more, ...named }: SynchroOptions): Import => {
-  const tables = readTables(text, plan);
-  const controllers = controllersOf(tables);
-  if (controllers.length === 0) throw new SynchroError('it has no signals');
-  if (controllers.length > CITY_INTERSECTIONS_MAX) {
-    throw new SynchroError(
-      `it has ${controllers.length} controllers, and a city has at most ${CITY_INTERSECTIONS_MAX}; export a part of the city`,
-    );
-  }
-  const warnings = plansLeft(tables, plan !== undefined);
-  const served: Served[] = [];
-  const intersections = controllers.flatMap((controller) => {
-    const { id, nodes } = controller;
-    const lamps = lampsOf(controller);
-    if (lamps.length === 0) {
-      warnings.push({ place: id, message: 'has no phase that serves anybody; it is left out' });
-      return [];
-    }
-    const crossings = crossingGreens(controller);
-    for (const { movements, isSettled } of crossings) {
-      const [one, other] = movements.map(nameOf);
-      const end = isSettled ? 'whoever turns yields on a round green' : 'it is left out';
-      warnings.push({ place: id, message: `${one} and ${other} cross in the same phase: ${end}` });
-    }
-    if (crossings.some(({ isSettled }) => !isSettled)) return [];
-    served.push({ id, nodes, lamps });
-    const made = intersectionOf(controller, lamps);
-    warnings.push(...made.warnings);
-    const position = positionOf(tables, nodes);
-    return [{ id, node: `n${served.length}`, position, ...made.description }];
-  });
-  const links = streetsOf(tables, served);
-  const district = importedDistrict(named, { intersections, links });
-  if (plan !== undefined) return { district, warnings };
-  const plans = [...timingPlansOf(tables, more?.ownId ?? ''), ...(more?.plans ?? [])];
-  if (plans.length < 2) return { district, warnings };
-  const filed = districtPlans(plans, intersections);
-  warnings.push(...filed.warnings);
-  return { district: { ...district, plans: [...filed.plans] }, warnings };
+/**
+ * Converts the signal controllers of a Synchro UTDF file into a district, as `greenwave import`
+ * does.
+ *
+ * @param file - The path of a combined UTDF file (`.csv`), which may be compressed with gzip.
+ * @param options - The district name, and the timing plans to import.
+ * @returns The content of a district file, and warnings about what was changed or omitted.
+ * @throws `OperatorError` if the options conflict, a file cannot be read, or it does not yield a
+ * valid district.
+ * @example
+ * ```ts
+ * import { importSynchro } from 'greenwave/synchro';
+ *
+ * const { district, warnings } = await importSynchro('am.csv', { planFiles: ['pm.csv'] });
+ * ```
+ */
+export const importSynchro = async (
+  file: string,
+  options: SynchroImportOptions = {},
+): Promise<ImportResult> => {
+  const { name = defaultDistrictName(file), plan, planFiles = [] } = options;
+  assertPlanOptions(options);
+  const plans: TimingPlan[] = [];
+  for (const planFile of planFiles) plans.push(...(await readTimingPlans(planFile)));
+  const imported = await withImportErrors(file, [SynchroError], async () =>
+    importUtdf(await utdfText(file), {
+      name,
+      more: { ownId: defaultPlanId(file), plans },
+      ...(plan !== undefined && { plan }),
+    }),
+  );
+  return validateImport(file, imported);
 };
 
-/** A district has one set of stages and ambers, and each plan of Synchro has its own. */
-const plansLeft = ({ plans, plan }: Tables, isWanted: boolean): Warning[] => {
-  const others = plans.filter((id) => id !== plan);
-  if (plan === undefined || others.length === 0) return [];
-  const message = isWanted
-    ? `is imported; the file also has ${others.join(', ')}`
-    : `is imported, and what fits to it of ${others.join(', ')} (--plan ID takes one alone)`;
-  return [{ place: `timing plan ${plan}`, message }];
+/** Throws `OperatorError` if both a single plan and additional plan files are requested. */
+export const assertPlanOptions = ({ plan, planFiles = [] }: SynchroImportOptions): void => {
+  if (plan === undefined || planFiles.length === 0) return;
+  throw new OperatorError('--plan takes one plan alone: leave it out, or name one file');
 };
 
-/** As in the columns of the file: `NBT`. */
-const nameOf = ({ heading, turn }: Movement): string =>
-  `${heading}${turn === 's' ? 't' : turn}`.toUpperCase();
+/** Detects a UTDF file by its content. Throws `OperatorError` if the file cannot be read. */
+export const isUtdfFile = (file: string): Promise<boolean> =>
+  withImportErrors(file, [], async () => isUtdf(await readFirstChunk(file)));
 
-const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
-  const { stages, adaptiveStages, program, startS } = stagingOf(controller, lamps);
-  const groups = lamps.map(({ group }) => group);
-  const relations = relationsOf(lamps, controller.phases);
-  const warnings: Warning[] = [];
-  const warn = (message: string) => warnings.push({ place: controller.id, message });
-  const { timetable, ...steps } = program;
-  const unserved = (kind: string) =>
-    groups
-      .flatMap((one) => (one.kind === kind && !timetable?.greens[one.id] ? one.id : []))
-      .join(', ');
-  const [vehicles, crossings] = [unserved('vehicle'), unserved('pedestrian')];
-  const problem = vehicles
-    ? `the splits are too short for the minimum green of ${vehicles}`
-    : timetable && timetableProblems({ groups, ...relations }, timetable)[0]?.message;
-  if (problem) warn(`its timing cannot be run to the second (${problem}); stages remain`);
-  else if (crossings) {
-    warn(`the splits are too short for Walk and DontWalk of ${crossings}: red under fixed control`);
-  }
-  const skipped = timetable && !problem ? skippedIn(timetable, controller, lamps) : [];
-  if (skipped.length > 0) {
-    warn(
-      `the splits are too short for the minimum green of ${skipped.join(', ')}: skipped under fixed control`,
-    );
-  }
-  // Steps count from the first stage, which need not begin with the controller’s cycle.
-  const offsetS = within(program.offsetS + startS, controller.cycleS);
-  return {
-    description: {
-      groups,
-      ...relations,
-      stages,
-      ...(adaptiveStages.length > 0 && { adaptiveStages }),
-      programs: [problem ? { ...steps, offsetS } : program],
-    },
-    warnings,
-  };
-};
-
-/** The phases of vehicles at whose start the timetable has no green for them. */
-const skippedIn = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: Served['lamps']) =>
-  lamps.flatMap(({ group: { id, kind }, protectedBy }) =>
-    phases
-      .filter(({ number }) => kind === 'vehicle' && protectedBy.includes(number))
-      .filter(
-        ({ startS }) =>
-          !greens[id]?.some(({ fromS, untilS }) => within(startS - fromS, cycleS) < untilS - fromS),
-      )
-      .map(({ number }) => `${id} in phase ${number}`),
+/** Creates the error for a file in another format among several files to import. */
+export const notUtdfError = (file: string): OperatorError =>
+  new OperatorError(
+    `only Synchro’s files can be imported together, and ${file} is none; name one file, and the output with -o`,
   );
 
-/** The middle of the nodes. */
-const positionOf = (tables: Tables, nodes: readonly string[]): [number, number] => {
-  const { lengthM } = unitsOf(tables);
-  const mean = (axis: 'x' | 'y') => {
-    const values = nodes.map((node) => tables.number(tables.nodes.get(node)?.get(axis)) ?? 0);
-    const sum = values.reduce((total, value) => total + value, 0);
-    return Math.round((100 * sum * lengthM) / nodes.length) / 100;
-  };
-  return [mean('x'), mean('y')];
+const defaultPlanId = (file: string): string =>
+  basename(file)
+    .replace(/\.csv(\.gz)?$/i, '')
+    .trim() || 'plan';
+
+const readTimingPlans = async (file: string): Promise<TimingPlan[]> => {
+  if (!(await isUtdfFile(file))) throw notUtdfError(file);
+  return withImportErrors(file, [SynchroError], async () => {
+    const tables = readTables(await utdfText(file));
+    if (controllersOf(tables).length === 0) throw new SynchroError('it has no signals');
+    return timingPlansOf(tables, defaultPlanId(file));
+  });
 };

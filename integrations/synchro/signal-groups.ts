@@ -3,7 +3,7 @@
  * phases share their lamps. What may be green together follows from rings and barriers.
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
-import { COMPASS, numbered } from '../sumo/import/approach-names.ts';
+import { COMPASS, numbered } from '../../runtime/import/group-names.ts';
 import { type Controller, HEADINGS, type Movement, type Phase, rounded } from './controllers.ts';
 
 type NumberedGroup = NumberedIntersection['groups'][number];

@@ -15,18 +15,15 @@ export interface Import {
 
 export interface Named {
   readonly name: string;
-  /** Where editors find the schema of district files. */
-  readonly schema?: string;
 }
 
-/** A whole city has neither a schema for editors nor a number of nodes: `greenwave split` gives them. */
+/** Builds the district file. A city gets no node count: `greenwave split` sets one per district. */
 export const importedDistrict = (
-  { name, schema }: Named,
+  { name }: Named,
   { intersections, links }: Required<Pick<DistrictFile, 'intersections' | 'links'>>,
 ): DistrictFile => {
   const isCity = intersections.length > INTERSECTIONS_MAX;
   return {
-    ...(schema !== undefined && !isCity && { $schema: schema }),
     name,
     ...(!isCity && { expect: intersections.length }),
     intersections,

@@ -5,7 +5,7 @@
  * signals fit the traffic, whatever queue is there. It does not depend on what the nodes sense.
  */
 
-import type { Sighting } from '../../integrations/sumo/sightings.ts';
+import type { Sighting } from './sighting.ts';
 
 /**
  * Vehicles are detected at this distance from the stop line, or where they start if that is nearer.

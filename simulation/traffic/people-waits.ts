@@ -1,5 +1,11 @@
 /** Adds up how long people stand at crossings with lights. */
-import type { WaitingPerson } from '../../integrations/sumo/people.ts';
+
+/** A pedestrian who is waiting at a signalised crossing. */
+export interface WaitingPerson {
+  readonly person: string;
+  readonly intersection: string;
+  readonly group: string;
+}
 
 export class PeopleWaits {
   /** How long each of those who stand now has stood at this crossing. */

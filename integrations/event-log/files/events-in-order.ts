@@ -13,17 +13,22 @@ export async function* eventsInOrder(logs: readonly SurveyedLog[]): AsyncGenerat
   const withEvents = logs.filter(({ devices }) => devices.size > 0);
   const waiting = withEvents.sort((one, other) => other.from - one.from);
   let open: OpenLog[] = [];
-  while (open.length > 0 || waiting.length > 0) {
-    const nexts = [...open.map(({ next }) => next), waiting.at(-1)?.from ?? Infinity];
-    const end = nexts.reduce((least, next) => Math.min(least, next)) + SLICE_MS;
-    for (let log = waiting.at(-1); log && log.from < end; log = waiting.at(-1)) {
-      open.push(new OpenLog(log.events()));
-      waiting.pop();
+  try {
+    while (open.length > 0 || waiting.length > 0) {
+      const nexts = [...open.map(({ next }) => next), waiting.at(-1)?.from ?? Infinity];
+      const end = nexts.reduce((least, next) => Math.min(least, next)) + SLICE_MS;
+      for (let log = waiting.at(-1); log && log.from < end; log = waiting.at(-1)) {
+        open.push(new OpenLog(log.events()));
+        waiting.pop();
+      }
+      const events: LogEvent[] = [];
+      for (const log of open) await log.takeUntil(end, events);
+      open = open.filter(({ next }) => next < Infinity);
+      yield withoutDoubles(events.sort(compareEvents));
     }
-    const events: LogEvent[] = [];
-    for (const log of open) await log.takeUntil(end, events);
-    open = open.filter(({ next }) => next < Infinity);
-    yield withoutDoubles(events.sort(compareEvents));
+  } finally {
+    // Files are still open if the caller stops iterating early.
+    for (const log of open) await log.close();
   }
 }
 
@@ -37,6 +42,10 @@ class OpenLog {
 
   constructor(batches: AsyncIterable<readonly LogEvent[]>) {
     this.#batches = batches[Symbol.asyncIterator]();
+  }
+
+  async close(): Promise<void> {
+    await this.#batches.return?.();
   }
 
   async takeUntil(end: number, events: LogEvent[]): Promise<void> {

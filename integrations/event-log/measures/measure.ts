@@ -5,8 +5,34 @@
 import type { Detector, Purpose } from '../detectors.ts';
 import type { LogEvent } from '../log-event.ts';
 
+/** A table cell. A `Date` holds the local time at the intersection as if it were UTC. */
 export type Value = string | number | boolean | Date | null;
 export type Row = Readonly<Record<string, Value>>;
+
+/** The name of a performance measure, as in Oregon DOT's `atspm` package. */
+export type MeasureName =
+  | 'has_data'
+  | 'actuations'
+  | 'arrival_on_green'
+  | 'split_failures'
+  | 'yellow_red'
+  | 'phase_wait'
+  | 'terminations'
+  | 'splits'
+  | 'coordination'
+  | 'ped_delay'
+  | 'full_ped'
+  | 'detector_health'
+  | 'timeline';
+
+/** Describes the table of a performance measure. */
+export interface MeasureInfo {
+  readonly name: MeasureName;
+  /** A short description of the measure. */
+  readonly title: string;
+  /** The column names, in display order. */
+  readonly columns: readonly string[];
+}
 
 /** The cabinet whose events are counted. */
 export interface Cabinet {
@@ -28,11 +54,7 @@ export interface Count {
   readonly end: () => void;
 }
 
-export interface Measure {
-  readonly name: string;
-  /** What it tells, in a few words. */
-  readonly title: string;
-  readonly columns: readonly string[];
+export interface Measure extends MeasureInfo {
   /** It counts only detectors of this purpose. */
   readonly purpose?: Purpose;
   /** It cannot be computed from logs without this code. */

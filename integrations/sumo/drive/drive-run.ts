@@ -12,9 +12,9 @@ import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import { SENSED_M_MAX, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { type Approaching, LongestRed } from '../../../simulation/traffic/longest-red.ts';
 import { PeopleWaits } from '../../../simulation/traffic/people-waits.ts';
-import { type DiagramOptions, drawDiagrams } from '../../../visualizer/diagrams/diagrams.ts';
 import { findSumo } from '../program.ts';
 import { Results } from '../results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
@@ -22,12 +22,13 @@ import type { SumoScenario } from '../scenario.ts';
 import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
+import type { DriveProgress } from './drive-options.ts';
 import { type CityOutcome, FaultEffects } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type Planning } from './planner-timing.ts';
 import { percentOf, Recording } from './recording.ts';
 
-export interface DriveOptions {
+export interface DriveSetup {
   readonly scenario: SumoScenario;
   readonly district: District;
   /** The same as several districts, each with a leader of its own. They hear nothing of each other. */
@@ -41,15 +42,13 @@ export interface DriveOptions {
   readonly journal?: ((line: JournalLine) => void) | undefined;
   /** The faults to inject. They are for one district. */
   readonly faults?: readonly Fault[];
-  readonly diagrams?: DiagramsWanted | undefined;
+  /** The period in which vehicle positions are recorded for a time-space diagram. */
+  readonly trajectorySpan?: Span | undefined;
   /** The folder for the event logs of the intersections. */
   readonly eventLog?: string | undefined;
   /** Called after each step. */
-  readonly progress?: (timeS: number, endS: number | undefined) => void;
+  readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
-
-/** The options of diagrams that are known before the run. */
-export type DiagramsWanted = Omit<DiagramOptions, 'beginS'>;
 
 export interface DriveOutcome extends CityOutcome {
   readonly meanDelayS: number;
@@ -76,8 +75,8 @@ export interface DriveOutcome extends CityOutcome {
   readonly waitedInLine: number;
   readonly longestInLineS: number;
   readonly longestInLineAt: string;
-  /** The paths of the written diagrams. */
-  readonly diagrams: readonly string[];
+  /** The lamp changes, arrivals and vehicle positions from which diagrams can be drawn. */
+  readonly recording: Recording;
   readonly unsafe: number;
   /** The first safety violations, in words. */
   readonly findings: readonly string[];
@@ -103,7 +102,7 @@ const LOOK_MS = 1000;
 const FINDINGS_MAX = 10;
 
 /** Runs the scenario to its end. Rejects with `SumoError`, and leaves nothing behind. */
-export const drive = async (options: DriveOptions): Promise<DriveOutcome> => {
+export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   // A missing SUMO is reported at once, and not after the lamps are lit.
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
@@ -114,8 +113,8 @@ export const drive = async (options: DriveOptions): Promise<DriveOutcome> => {
   }
 };
 
-const driveIn = async (folder: string, options: DriveOptions): Promise<DriveOutcome> => {
-  const { scenario, district, sensing, seed, teleportS, journal, gui, diagrams } = options;
+const driveIn = async (folder: string, options: DriveSetup): Promise<DriveOutcome> => {
+  const { scenario, district, sensing, seed, teleportS, journal, gui, trajectorySpan } = options;
   const results = await Results.in(folder, scenario);
   const judge = createJudge(district.intersections);
   const lamps = new Map<string, Lamps>();
@@ -148,7 +147,7 @@ const driveIn = async (folder: string, options: DriveOptions): Promise<DriveOutc
     args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
   });
   const reds = new LongestRed();
-  const record = new Recording(district, scenario.roads, diagrams?.span);
+  const record = new Recording(district, scenario.roads, trajectorySpan);
   const walks = new PeopleWaits();
   log?.begin(city.now(), scenario.beginS);
   const parts = { city, street, lamps, reds, walks, watch, record, log };
@@ -168,9 +167,7 @@ const driveIn = async (folder: string, options: DriveOptions): Promise<DriveOutc
     longestPeopleWaitingS: walks.longestS,
     ...watch.end(),
     arrivalsOnGreenPercent: percentOf(record.total(district)),
-    diagrams: diagrams
-      ? await drawDiagrams(record, district, { ...diagrams, beginS: scenario.beginS })
-      : [],
+    recording: record,
     longestRedS: reds.longestS,
     longestRedAt: reds.place,
     waitedInLine: reds.inLine,
@@ -216,7 +213,7 @@ interface Parts {
 }
 
 const runStreet = async (
-  { endS, faults = [], progress }: DriveOptions,
+  { scenario: { beginS }, endS, faults = [], onProgress }: DriveSetup,
   { city, street, lamps, reds, walks, watch, record, log }: Parts,
 ): Promise<{ sumoMs: number }> => {
   const { stepS } = street;
@@ -255,7 +252,10 @@ const runStreet = async (
     walks.observe(step.people, stepS);
     if (log) for (const [id, read] of step.reads) log.sense(id, read, endMs);
     city.sense(step.reads, endMs);
-    progress?.(street.timeS, endS);
+    onProgress?.({
+      simulatedS: street.timeS - beginS,
+      totalS: endS === undefined ? undefined : endS - beginS,
+    });
     if (endS === undefined && step.expected === 0) break;
   }
   return { sumoMs };

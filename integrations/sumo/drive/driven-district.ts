@@ -1,8 +1,7 @@
 /** Makes the district of a SUMO scenario, as `greenwave drive` runs it. */
 
-import type { DriveSettings } from '../../../cli/output/drive-text.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import type { DistrictFile } from '../../../protocol/district/district.ts';
+import type { Control, DistrictFile } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -10,27 +9,28 @@ import { importNetwork } from '../import/import-network.ts';
 import type { TimesWanted } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
+import { DRIVE_DEFAULTS } from './drive-options.ts';
 import { CITY_AHEAD_S } from './drive-run.ts';
 
-/** Minimum green by default. */
-export const MIN_GREEN_S = 5;
+/** The control strategy and the signal times of a run. Times are in seconds. */
+export interface SignalSettings {
+  readonly control: Control;
+  readonly amber?: number | undefined;
+  readonly redClearance: number | 'network';
+  readonly minGreen: number;
+  readonly forecasts: boolean;
+}
 
 /** The district of a scenario, with the times and the control of this run. */
 export const districtOf = (
   scenario: SumoScenario,
-  settings: Parameters<typeof filedDistrict>[1],
+  settings: SignalSettings,
   tell?: Parameters<typeof filedDistrict>[2],
 ): District => soundDistrict(filedDistrict(scenario, settings, tell), scenario);
 
 export const filedDistrict = (
   { roads, network, beginS }: SumoScenario,
-  {
-    control,
-    amber,
-    redClearance: clearance,
-    minGreen,
-    forecasts,
-  }: Pick<DriveSettings, 'control' | 'amber' | 'redClearance' | 'minGreen' | 'forecasts'>,
+  { control, amber, redClearance: clearance, minGreen, forecasts }: SignalSettings,
   tell?: (warnings: readonly Warning[]) => void,
 ): DistrictFile => {
   const times: TimesWanted = {
@@ -39,7 +39,7 @@ export const filedDistrict = (
     ...((control === 'fixed' || clearance === 'network') && { asFiled: true }),
     ...(clearance !== 'network' &&
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
-    ...((control !== 'fixed' || minGreen !== MIN_GREEN_S) && { minGreenS: minGreen }),
+    ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
   const { district: made, warnings } = importRoads(network, roads, times);
   tell?.(warnings);

@@ -12,7 +12,7 @@ import {
   type Span,
   shownStrip,
 } from '../../../simulation/traffic/lamp-strip.ts';
-import type { Sighting } from '../sightings.ts';
+import type { Sighting } from '../../../simulation/traffic/sighting.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /** The positions of all vehicles at an instant. */

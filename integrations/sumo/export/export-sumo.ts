@@ -2,6 +2,7 @@
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { unreadable } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { TextFileError } from '../../../runtime/files/text-stream.ts';
 import { actuatedControllers } from '../../synchro/actuation.ts';
 import { SynchroError } from '../../synchro/tables.ts';
 import { utdfText } from '../../synchro/utdf-text.ts';
@@ -49,7 +50,9 @@ const reading = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
   try {
     return await read();
   } catch (error) {
-    if ([NetworkError, SumoError, SynchroError].some((kind) => error instanceof kind)) {
+    if (
+      [NetworkError, SumoError, SynchroError, TextFileError].some((kind) => error instanceof kind)
+    ) {
       throw new OperatorError(`${file}: ${(error as Error).message}; nothing was exported`);
     }
     throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadable(file, error);

@@ -4,6 +4,7 @@
  * Engineers at the kerb then find the lamp `N-l` without a drawing, which they could not by the
  * edge ids of an imported network.
  */
+import { COMPASS, numbered } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoEdge } from '../sumo-network.ts';
 
 export interface Approach {
@@ -12,8 +13,6 @@ export interface Approach {
   readonly bearing: number;
 }
 
-/** Clockwise. */
-export const COMPASS = ['N', 'NE', 'E', 'SE', 'S', 'SW', 'W', 'NW'] as const;
 /** The direction is taken this far before the stop line, so that the last bend does not mislead. */
 const LOOK_BACK_M = 25;
 
@@ -39,13 +38,6 @@ export const approachNames = (approaches: readonly Approach[]): Map<string, stri
   const names = new Set(four).size === four.length ? four : by(8);
   return new Map(sorted.map(({ edge }, k) => [edge, numbered(names)[k] ?? edge]));
 };
-
-/** The names, with a number where one occurs several times. */
-export const numbered = (names: readonly string[]): string[] =>
-  names.map((name, k) => {
-    const place = names.slice(0, k).filter((other) => other === name).length;
-    return names.indexOf(name, k + 1) < 0 && place === 0 ? name : `${name}${place + 1}`;
-  });
 
 const distance = (a: Point, b: Point): number => Math.hypot(a[0] - b[0], a[1] - b[1]);
 

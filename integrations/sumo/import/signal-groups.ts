@@ -19,8 +19,9 @@
  * remain possible.
  */
 import type { Group } from '../../../protocol/district/district.ts';
+import { numbered } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoNetwork } from '../sumo-network.ts';
-import { approachNames, approachOf, compassPoint, numbered } from './approach-names.ts';
+import { approachNames, approachOf, compassPoint } from './approach-names.ts';
 import type { Light, Signal } from './lights.ts';
 import { type JudgedPhase, stagePhases } from './phases.ts';
 

@@ -34,7 +34,7 @@ const textOf = (row: Readonly<Record<string, unknown>>): string => {
 };
 
 describe.skipIf(!isThere)('of real events', () => {
-  const rows = new Map(MEASURES.map(({ name }) => [name, [] as Row[]]));
+  const rows = new Map<string, Row[]>(MEASURES.map(({ name }) => [name, []]));
   beforeAll(async () => {
     const log = await survey(join(folder, 'hires_test_data.parquet'), { note: () => {} });
     const config = await read('configs_test_data.parquet');

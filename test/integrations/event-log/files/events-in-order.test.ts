@@ -1,5 +1,6 @@
 /** Logs may be given in any order, may overlap, and may themselves be in disorder. */
 import { expect, test } from 'vitest';
+import { eventsInOrder } from '../../../../integrations/event-log/files/events-in-order.ts';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { asCsv, asEconolite } from '../log-writers.ts';
 import { readWritten } from '../written-log.ts';
@@ -63,4 +64,18 @@ test.each([
 ])('the log %s is of the cabinet %s', async (name, device) => {
   const [event] = (await readWritten({ [name]: asEconolite(BEGIN, within(0, 1)) })).events;
   expect(event?.device).toBe(device);
+});
+
+test('an open log is closed when the caller stops iterating early', async () => {
+  let isClosed = false;
+  const events = async function* () {
+    try {
+      for (let at = 0; ; at += 60_000) yield [{ at, device: '1', code: 1, parameter: 2 }];
+    } finally {
+      isClosed = true;
+    }
+  };
+  const endless = { from: 0, to: Infinity, devices: new Set(['1']), codes: new Set([1]), events };
+  for await (const _ of eventsInOrder([endless])) break;
+  expect(isClosed).toBe(true);
 });

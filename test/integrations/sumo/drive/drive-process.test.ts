@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
 import { runOwnPrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
-import { type DriveOptions, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
+import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import {
   districtOf,
   filedDistrict,
@@ -19,7 +19,7 @@ import { hasSumo } from '../../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
-import { corridorThrough } from '../../../../visualizer/diagrams/diagrams.ts';
+import { corridorThrough, drawDiagrams } from '../../../../visualizer/diagrams/diagrams.ts';
 import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
 import { hasScenarios, scenarioFile, tellLeftOut } from '../read-fixture.ts';
 import { makeSquare } from '../square-network.ts';
@@ -29,7 +29,7 @@ const isHere = isInstalled && hasSumo('netgenerate', process.env);
 tellSumoLeftOut('real nodes that drive the traffic of SUMO');
 tellLeftOut('real nodes that drive one of the seven scenarios');
 
-interface Driving extends Partial<DriveOptions> {
+interface Driving extends Partial<DriveSetup> {
   readonly control: Control;
   readonly kill?: readonly string[];
   readonly cut?: readonly string[];
@@ -111,21 +111,29 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
       minGreen: 5,
       forecasts: true,
     } as const;
+    const district = districtOf(scenario, settings);
     const diagrams = {
       folder: join(dirname(config), 'drawn'),
-      corridor: corridorThrough(districtOf(scenario, settings), undefined),
+      corridor: corridorThrough(district, undefined),
       span: { fromMs: 30_000, toMs: 120_000 },
       title: 'square',
       subtitle: 'actuated',
+      beginS: scenario.beginS,
     };
-    const how = { control: 'actuated', sensing: 'loops', diagrams, endS: 120 } as const;
+    const how = {
+      control: 'actuated',
+      sensing: 'loops',
+      trajectorySpan: diagrams.span,
+      endS: 120,
+    } as const;
     const outcome = await driven(config, how);
-    expect(outcome.diagrams.map((file) => basename(file))).toEqual([
+    const files = await drawDiagrams(outcome.recording, district, diagrams);
+    expect(files.map((file) => basename(file))).toEqual([
       'time-space.svg',
       'purdue-northbound.svg',
       'purdue-southbound.svg',
     ]);
-    const [file = ''] = outcome.diagrams;
+    const [file = ''] = files;
     const drawn = readFileSync(file, 'utf8').match(/<path [^>]*class="(up|down)"/g) ?? [];
     expect(drawn.length).toBeGreaterThan(10);
     expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(10);

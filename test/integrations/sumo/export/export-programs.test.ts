@@ -6,7 +6,7 @@ import { ownProgramsFile } from '../../../../integrations/sumo/own-programs.ts';
 import { programFile } from '../../../../integrations/sumo/program-file.ts';
 import type { SumoProgram } from '../../../../integrations/sumo/signal-programs.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { importSynchro } from '../../../../integrations/synchro/import-synchro.ts';
+import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { type RawLight, rawLights } from '../raw-network.ts';
 import { hasScenarios, importText, SCENARIOS, scenarioFile, tellLeftOut } from '../read-fixture.ts';
 
@@ -17,7 +17,7 @@ const timing = read('../../synchro/main-street.csv');
 
 const synchroExport = async (utdf = timing, network = streets) =>
   exportPrograms(
-    importSynchro(utdf, { name: 'main' }).district.intersections,
+    importUtdf(utdf, { name: 'main' }).district.intersections,
     await readSumoNetwork([network]),
   );
 

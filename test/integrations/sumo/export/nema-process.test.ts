@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { sumoExport } from '../../../../integrations/sumo/export/export-sumo.ts';
 import { findSumo } from '../../../../integrations/sumo/program.ts';
-import { importSynchro } from '../../../../integrations/synchro/import-synchro.ts';
+import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
 import { comparedRings } from './filed-rings.ts';
@@ -19,7 +19,7 @@ const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 /** Writes the programs of a UTDF file for a network, and returns them with the warnings. */
 const exported = async (utdf: string, network: string) => {
-  const checked = checkDistrict(importSynchro(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
+  const checked = checkDistrict(importUtdf(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
   const made = await sumoExport(checked.district, network, { file: utdf, plan: undefined });
   writeFileSync(join(folder, 'nema.add.xml'), made.text);

@@ -5,7 +5,7 @@ import { exportPrograms } from '../../../../integrations/sumo/export/export-prog
 import { programFile } from '../../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
 import { actuatedControllers } from '../../../../integrations/synchro/actuation.ts';
-import { importSynchro } from '../../../../integrations/synchro/import-synchro.ts';
+import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { rawLights } from '../raw-network.ts';
 import { comparedRings } from './filed-rings.ts';
 
@@ -15,7 +15,7 @@ const timing = read('../../synchro/main-street.csv');
 
 const nemaExport = async (utdf = timing) =>
   exportPrograms(
-    importSynchro(utdf, { name: 'main' }).district.intersections,
+    importUtdf(utdf, { name: 'main' }).district.intersections,
     await readSumoNetwork([streets]),
     actuatedControllers(utdf),
   );

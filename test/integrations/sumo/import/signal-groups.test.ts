@@ -1,11 +1,12 @@
 /** Proves how signals become groups where the programs make it difficult. */
 import { expect, test } from 'vitest';
-import { approachNames, numbered } from '../../../../integrations/sumo/import/approach-names.ts';
+import { approachNames } from '../../../../integrations/sumo/import/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 import { phasesInForce } from '../../../../integrations/sumo/import/phases.ts';
 import { groupSignals, pairGroups } from '../../../../integrations/sumo/import/signal-groups.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
+import { numbered } from '../../../../runtime/import/group-names.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
 /** Links 0 and 1 come from one street, 2 and 3 from another; 0 crosses 2, and 1 crosses 3. */

@@ -1,8 +1,6 @@
-/** Computes the means of the runs of `greenwave bench-traffic`, and prints them as a table. */
-import Table from 'cli-table3';
-import type { OwnControl } from '../../integrations/sumo/own-programs.ts';
-import type { Control } from '../../protocol/district/district.ts';
-import { rounded } from './drive-text.ts';
+/** The results of the runs of a traffic benchmark, and their means per scenario and control. */
+import type { Control } from '../../../protocol/district/district.ts';
+import type { OwnControl } from '../own-programs.ts';
 
 export type AnyControl = Control | OwnControl;
 
@@ -46,7 +44,7 @@ export const meansOf = (rows: readonly Row[]): Mean[] => {
       values.reduce((sum, one) => sum + one, 0) / values.length;
     const most = (of: (row: Row) => number) => Math.max(...list.map(of));
     const { scenario, control } = list[0] as Row;
-    return rounded({
+    return {
       scenario,
       control,
       n: list.length,
@@ -58,25 +56,6 @@ export const meansOf = (rows: readonly Row[]): Mean[] => {
       emergencyStops: most(({ emergencyStops }) => emergencyStops),
       longestRedS: most(({ longestRedS = 0 }) => longestRedS),
       unsafe: most(({ unsafe = 0 }) => unsafe),
-    });
+    };
   });
-};
-
-/** One row for each scenario and one column for each control; `!` marks unsafe runs. */
-export const tableOf = (means: readonly Mean[], controls: readonly AnyControl[]): string => {
-  const table = new Table({
-    head: ['', ...controls],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const scenario of new Set(means.map((mean) => mean.scenario))) {
-    const cells = controls.map((control) => {
-      const mean = means.find((one) => one.scenario === scenario && one.control === control);
-      if (!mean) return '';
-      const { meanDelayS, leastS, mostS, unsafe, teleports } = mean;
-      const marks = `${unsafe > 0 ? ' !' : ''}${teleports > 2 ? ` ${teleports} teleports` : ''}`;
-      return `${meanDelayS.toFixed(1)} (${leastS.toFixed(1)}–${mostS.toFixed(1)})${marks}`;
-    });
-    table.push([scenario, ...cells]);
-  }
-  return table.toString();
 };

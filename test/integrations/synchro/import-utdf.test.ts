@@ -1,13 +1,13 @@
 /** Districts of Synchro’s UTDF files have the timing of the file, however it was saved. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { importSynchro } from '../../../integrations/synchro/import-synchro.ts';
+import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { type City, createCity } from '../../../simulation/district/city.ts';
 
 const text = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
-const districtOf = (from: string) => importSynchro(from, { name: 'main' }).district;
+const districtOf = (from: string) => importUtdf(from, { name: 'main' }).district;
 const [first, second] = districtOf(text).intersections;
 
 test('phases, ambers, clearances, cycle and offset are those of the file', () => {
@@ -82,7 +82,7 @@ test.each([
   ['Phase1,2,,2,,,2,,,1,,,1,,,', 'Phase1,2,,2,,,2,,,2,,,1,,,', 'it is left out', ['1']],
   ['Phase1,2,,2,', 'Phase1,2,2,2,', 'whoever turns yields on a round green', ['1', '2']],
 ])('traffic that would cross in one phase is found: %s', (filed, wrong, end, left) => {
-  const { district, warnings } = importSynchro(text.replace(filed, wrong), { name: 'main' });
+  const { district, warnings } = importUtdf(text.replace(filed, wrong), { name: 'main' });
   expect(warnings[0]?.message).toContain(`cross in the same phase: ${end}`);
   expect(district.intersections.map(({ id }) => id)).toEqual(left);
 });
@@ -94,7 +94,7 @@ const skewed = text
   .replace('Phase1,1,3,8,,', 'Phase1,1,3,8,1,');
 
 test('where streets meet at a slant, turns cross only if the streets that they lead to say so', () => {
-  expect(importSynchro(skewed, { name: 'main' }).warnings).toEqual([]);
+  expect(importUtdf(skewed, { name: 'main' }).warnings).toEqual([]);
   const wrong = skewed.replace('Phase1,1,3,8,1,', 'Phase1,1,1,8,1,');
   expect(districtOf(wrong).intersections.map(({ id }) => id)).toEqual(['2']);
 });
@@ -115,7 +115,7 @@ test('vehicles whose split is below their minimum green are served by stages, in
   const short = text
     .replace('MinGreen,2,10,8', 'MinGreen,2,10,25.1')
     .replace('LocalStart,2,0,60', 'LocalStart,2,5,65');
-  const { district, warnings } = importSynchro(short, { name: 'main' });
+  const { district, warnings } = importUtdf(short, { name: 'main' });
   expect(warnings[0]?.message).toContain('too short for the minimum green of S-srl, N-srl');
   const [program] = district.intersections[1]?.programs ?? [];
   expect(program).toMatchObject({ offsetS: 45, steps: [{ splitS: 60 }, { splitS: 30 }] });
@@ -129,7 +129,7 @@ test('an overlap stays green into a phase that is too short for its minimum gree
 });
 
 test('a phase that is too short for lamps which have another green is named', () => {
-  const { warnings } = importSynchro(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
+  const { warnings } = importUtdf(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
     name: 'main',
   });
   expect(warnings[0]?.message).toContain('E-l in phase 1: skipped under fixed control');
@@ -176,15 +176,15 @@ const withPlans = text.replace(/\[Timeplans\][\s\S]*/, (timing) => {
 });
 
 test('of several timing plans the one that is named is imported, and else all that fit to the first', () => {
-  const morning = importSynchro(withPlans, { name: 'main', plan: 'AM' });
+  const morning = importUtdf(withPlans, { name: 'main', plan: 'AM' });
   expect(morning.district).toEqual(districtOf(text));
   expect(morning.warnings).toEqual([
     { place: 'timing plan AM', message: 'is imported; the file also has PM' },
   ]);
-  const evening = importSynchro(withPlans, { name: 'main', plan: 'pm' }).district.intersections;
+  const evening = importUtdf(withPlans, { name: 'main', plan: 'pm' }).district.intersections;
   expect(evening[0]?.programs?.[0]?.offsetS).toBe(20);
   expect(evening[1]?.groups.map(({ minGreenS }) => minGreenS)).toEqual([8, 8, 12, 12]);
-  expect(() => importSynchro(withPlans, { name: 'main', plan: 'noon' })).toThrow(
+  expect(() => importUtdf(withPlans, { name: 'main', plan: 'noon' })).toThrow(
     'it has no timing plan noon, but AM, PM',
   );
   const { plans, ...others } = districtOf(withPlans);
@@ -222,7 +222,7 @@ test.each([
 ])(
   'what does not fit to the first plan is named and left out: %s as %s',
   (filed, other, reason) => {
-    const { district, warnings } = importSynchro(withPlans.replace(filed, other), { name: 'main' });
+    const { district, warnings } = importUtdf(withPlans.replace(filed, other), { name: 'main' });
     expect(warnings).toContainEqual({ place: 'timing plan PM', message: reason });
     expect(district.plans?.[0]?.intersections).toHaveLength(2);
     expect(district.plans?.[1]?.intersections.length ?? 0).toBeLessThan(2);
@@ -240,7 +240,7 @@ test('what the first plan lacks is in no other, or that would be in force all da
 
 test('a stage that is too short for its crossing gets time from the others, and the main street keeps its start', () => {
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
-  const { district, warnings } = importSynchro(slow, { name: 'main' });
+  const { district, warnings } = importUtdf(slow, { name: 'main' });
   const [part] = district.plans?.[1]?.intersections ?? [];
   // Filed: 15, 35.5, 12 and 27.5 from second 20.
   // The last needs 8 + 24; the others can spare 6, 13.5 and 3.
@@ -252,17 +252,16 @@ test('a stage that is too short for its crossing gets time from the others, and 
 
 test('an intersection whose minimums exceed the cycle is in no plan', () => {
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,60,,12,,14');
-  const { district, warnings } = importSynchro(slow, { name: 'main' });
+  const { district, warnings } = importUtdf(slow, { name: 'main' });
   expect(district.plans?.[0]?.intersections.map(({ id }) => id)).toEqual(['2']);
   expect(warnings.at(-2)?.message).toContain('lacks 1: the cycle is too short');
   expect(warnings.at(-1)?.message).toBe('lacks all that AM lacks');
 });
 
 test('a plan with shorter ambers has those of the first', () => {
-  const { district, warnings } = importSynchro(
-    withPlans.replace('Yellow,2,PM,3.5', 'Yellow,2,PM,3'),
-    { name: 'main' },
-  );
+  const { district, warnings } = importUtdf(withPlans.replace('Yellow,2,PM,3.5', 'Yellow,2,PM,3'), {
+    name: 'main',
+  });
   expect(district).toEqual(districtOf(withPlans));
   expect(warnings.at(-1)?.message).toContain('longer ambers or clearances of the first plan at 2');
 });

@@ -1,0 +1,22 @@
+/** Formats the mean delays of `greenwave bench-traffic` as a table. */
+import Table from 'cli-table3';
+import type { AnyControl, Mean } from '../../integrations/sumo/benchmark/means.ts';
+
+/** One row for each scenario and one column for each control; `!` marks unsafe runs. */
+export const tableOf = (means: readonly Mean[], controls: readonly AnyControl[]): string => {
+  const table = new Table({
+    head: ['', ...controls],
+    style: { head: [], border: [], compact: true },
+  });
+  for (const scenario of new Set(means.map((mean) => mean.scenario))) {
+    const cells = controls.map((control) => {
+      const mean = means.find((one) => one.scenario === scenario && one.control === control);
+      if (!mean) return '';
+      const { meanDelayS, leastS, mostS, unsafe, teleports } = mean;
+      const marks = `${unsafe > 0 ? ' !' : ''}${teleports > 2 ? ` ${teleports} teleports` : ''}`;
+      return `${meanDelayS.toFixed(1)} (${leastS.toFixed(1)}–${mostS.toFixed(1)})${marks}`;
+    });
+    table.push([scenario, ...cells]);
+  }
+  return table.toString();
+};

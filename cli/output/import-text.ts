@@ -1,0 +1,77 @@
+/** Formats the result of `greenwave import`. */
+import Table from 'cli-table3';
+import type { ImportResult } from '../../runtime/import/import-result.ts';
+import { counted } from './counted-noun.ts';
+
+/** Builds the summary that `--json` prints. */
+export const summariseImport = ({ district, warnings }: ImportResult) => {
+  const rows = district.intersections.map((intersection) => {
+    const {
+      id,
+      node,
+      groups,
+      stages,
+      conflicts,
+      yields,
+      merges = [],
+      programs = [],
+    } = intersection;
+    return {
+      id,
+      node,
+      groups: groups.length,
+      stages: stages.length,
+      programs: programs.length,
+      conflicts: conflicts.length,
+      yields: yields.length,
+      merges: merges.length,
+    };
+  });
+  const plans = district.plans?.map(({ id, cycleS, intersections }) => ({
+    id,
+    cycleS,
+    intersections: intersections.length,
+  }));
+  const links = district.links?.length ?? 0;
+  return {
+    name: district.name,
+    intersections: rows,
+    links,
+    plans,
+    warnings: warnings.map(({ location, message }) => ({ place: location, message })),
+  };
+};
+
+const ID_SHOWN_MAX = 40;
+const ROWS_SHOWN_MAX = 50;
+
+/** Formats the summary as a table of intersections, followed by the warnings and plans. */
+export const formatImport = (result: ImportResult, output: string): string => {
+  const { name, intersections, links, plans = [], warnings } = summariseImport(result);
+  const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
+  const table = new Table({
+    head: ['intersection', 'node', ...columns],
+    style: { head: [], border: [], compact: true },
+  });
+  for (const row of intersections.slice(0, ROWS_SHOWN_MAX)) {
+    const shown = row.id.length > ID_SHOWN_MAX ? `${row.id.slice(0, ID_SHOWN_MAX)}…` : row.id;
+    table.push([shown, row.node ?? '', ...columns.map((column) => `${row[column]}`)]);
+  }
+  const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
+  const more = hidden > 0 ? `and ${counted(hidden, 'more intersection')}\n` : '';
+  const notes = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
+  for (const { id, cycleS, intersections: count } of plans) {
+    const next =
+      count < intersections.length ? 'add the others before you give it hours' : 'no hours yet';
+    notes.push(
+      `plan ${id}: cycle ${cycleS} s, ${count} of ${counted(intersections.length, 'intersection')}; ${next}\n`,
+    );
+  }
+  const counts = [
+    counted(intersections.length, 'intersection'),
+    counted(links, 'link'),
+    counted(warnings.length, 'warning'),
+  ];
+  const where = output === '-' ? '' : `, written to ${output}`;
+  return `${table.toString()}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${where}\n`;
+};

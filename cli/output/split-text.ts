@@ -1,0 +1,42 @@
+/** Formats the result of `greenwave split`. */
+import Table from 'cli-table3';
+import type { Split } from '../../integrations/nats/split/split-city.ts';
+
+/** Builds the summary that `--json` prints. */
+export const summariseSplit = (city: string, { districts, lostCoupling }: Split) => ({
+  city,
+  districts: districts.map(({ name, expect, intersections, links = [], borders = [] }) => ({
+    name,
+    intersections: intersections.length,
+    nodes: expect ?? 0,
+    links: links.length,
+    borders: borders.length,
+    neighbours: [...new Set(borders.map(({ district }) => district))].sort(),
+  })),
+  lostCoupling: Math.round(lostCoupling * 1000) / 1000,
+});
+
+const ROWS_SHOWN_MAX = 50;
+
+/** Formats the summary as a table of districts. */
+export const formatSplit = (summary: ReturnType<typeof summariseSplit>, output: string): string => {
+  const { city, districts, lostCoupling } = summary;
+  const table = new Table({
+    head: ['district', 'intersections', 'nodes', 'links', 'borders', 'neighbours'],
+    style: { head: [], border: [], compact: true },
+  });
+  for (const one of districts.slice(0, ROWS_SHOWN_MAX)) {
+    const counts = [one.intersections, one.nodes, one.links, one.borders, one.neighbours.length];
+    table.push([one.name, ...counts.map(String)]);
+  }
+  const hidden = districts.length - ROWS_SHOWN_MAX;
+  const sizes = districts.map(({ intersections }) => intersections);
+  const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
+  const range = least === most ? `${most}` : `${least} to ${most}`;
+  return [
+    `${table}`,
+    ...(hidden > 0 ? [`and ${hidden} more`] : []),
+    `${Math.round(100 * lostCoupling)} % of the coupling between neighbours lies on borders`,
+    `${city}: ${districts.length} districts of ${range} intersections, written to ${output}\n`,
+  ].join('\n');
+};

@@ -1,0 +1,14 @@
+/** Converts errors in reading an event log or a detector file into errors for the user. */
+import { unreadable } from '../../../runtime/files/district-file.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { LogError } from '../log-error.ts';
+
+/** Runs `read`, and rethrows parser and file system errors as `OperatorError`. */
+export const withReadErrors = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
+  try {
+    return await read();
+  } catch (error) {
+    if (error instanceof LogError) throw new OperatorError(error.message);
+    throw error instanceof Error && 'code' in error ? unreadable(file, error) : error;
+  }
+};

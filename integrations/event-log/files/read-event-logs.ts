@@ -1,0 +1,69 @@
+/** Reads the event log files of any number of controllers as one ordered stream of events. */
+import { eventsInOrder } from './events-in-order.ts';
+import { withReadErrors } from './read-errors.ts';
+import { type SurveyedLog, survey } from './survey.ts';
+
+/** One event in the high-resolution log of a signal controller. */
+export interface ControllerEvent {
+  /**
+   * The local time at the intersection, in milliseconds since 1970 as if it were UTC. Read it with
+   * the UTC methods of `Date`.
+   */
+  readonly timestampMs: number;
+  /** The id of the controller. */
+  readonly deviceId: string;
+  /** The event code in the Indiana enumerations, such as 1 for the start of green. */
+  readonly eventCode: number;
+  /** The phase, overlap, detector channel or value that the event refers to. */
+  readonly parameter: number;
+}
+
+/** Options of {@link readEventLogs}. */
+export interface EventLogOptions {
+  /** The controller id for logs that contain none. Default: derived from the file name. */
+  readonly deviceId?: string | undefined;
+  /** Called with a description of anything that is skipped. Default: warnings are discarded. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+/** Validates each log, and returns those that contain events. Throws `OperatorError`. */
+export const surveyLogs = async (
+  files: readonly string[],
+  { deviceId, onWarning = () => {} }: EventLogOptions,
+): Promise<SurveyedLog[]> => {
+  const logs: SurveyedLog[] = [];
+  for (const file of files) {
+    const log = await withReadErrors(file, () =>
+      survey(file, { device: deviceId, note: onWarning }),
+    );
+    if (log.devices.size > 0) logs.push(log);
+    else onWarning(`${file} has no events`);
+  }
+  return logs;
+};
+
+/**
+ * Reads high-resolution event logs in CSV, Econolite (`.dat`, `.datZ`), MAXTIME XML or Parquet
+ * format. All files are validated before the first event is yielded.
+ *
+ * @param files - The paths of the logs, in any order. Logs may overlap.
+ * @param options - The default controller id, and a callback for warnings.
+ * @returns The events of all logs in chronological order, without duplicates.
+ * @throws `OperatorError` during iteration if a file cannot be read or is malformed.
+ * @example
+ * ```ts
+ * import { readEventLogs } from 'greenwave/event-log';
+ *
+ * for await (const event of readEventLogs(['main-street.csv'])) console.log(event.eventCode);
+ * ```
+ */
+export async function* readEventLogs(
+  files: readonly string[],
+  options: EventLogOptions = {},
+): AsyncIterable<ControllerEvent> {
+  for await (const events of eventsInOrder(await surveyLogs(files, options))) {
+    for (const { at, device, code, parameter } of events) {
+      yield { timestampMs: at, deviceId: device, eventCode: code, parameter };
+    }
+  }
+}

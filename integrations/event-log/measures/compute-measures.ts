@@ -1,0 +1,134 @@
+/** Computes performance measures from event log files. Rows are streamed to limit memory use. */
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { assertOneOf } from '../../../runtime/option-checks.ts';
+import { readDetectors } from '../files/detector-file.ts';
+import { eventsInOrder } from '../files/events-in-order.ts';
+import { withReadErrors } from '../files/read-errors.ts';
+import { type EventLogOptions, surveyLogs } from '../files/read-event-logs.ts';
+import type { SurveyedLog } from '../files/survey.ts';
+import { MEASURES } from './all-measures.ts';
+import { type CountOptions, countEvents } from './count-events.ts';
+import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';
+import { type Given, gapsText, whyLeftOut, withoutDetectors } from './skip-reasons.ts';
+
+/** Options of {@link computeMeasures}. */
+export interface MeasureOptions extends EventLogOptions {
+  /** The measures to compute. Default: all. */
+  readonly measures?: readonly MeasureName[] | undefined;
+  /** The path of the table that maps detectors to phases. Some measures require it. */
+  readonly detectorFile?: string | undefined;
+  /** The length of the aggregation intervals: 5, 10, 15, 20, 30 or 60. Default: 15. */
+  readonly binMinutes?: number | undefined;
+}
+
+/** One row of a measure's table. */
+export interface MeasureRow {
+  readonly measure: MeasureName;
+  /** The cells of the row, by column name. */
+  readonly values: Readonly<Record<string, Value>>;
+}
+
+/** The result of {@link computeMeasures}. */
+export interface MeasureResult {
+  /** The requested measures that the input supports. `onWarning` reports the others. */
+  readonly measures: readonly MeasureInfo[];
+  /** The rows of all measures. They are computed during iteration, and can be iterated once. */
+  readonly rows: AsyncIterable<MeasureRow>;
+}
+
+/** The bin lengths for which a log can be checked for gaps. Each divides an hour. */
+export const BIN_MINUTES: readonly number[] = [5, 10, 15, 20, 30, 60];
+export const BIN_MINUTES_DEFAULT = 15;
+export const MEASURE_NAMES: readonly MeasureName[] = MEASURES.map(({ name }) => name);
+const DAY_MS = 86_400_000;
+
+/**
+ * Computes automated traffic signal performance measures (ATSPM) from event logs, as
+ * `greenwave measures` does. Intervals in which a log has gaps are omitted, with a warning.
+ *
+ * @param files - The paths of the logs, in any order and any format that `readEventLogs` reads.
+ * @param options - The measures, the detector file and the bin length.
+ * @returns The measures that the input supports, and a stream of their rows.
+ * @throws `OperatorError` if an option is invalid, a file cannot be read or is malformed, or the
+ * logs contain no events.
+ * @example
+ * ```ts
+ * import { computeMeasures } from 'greenwave/event-log';
+ *
+ * const { rows } = await computeMeasures(['main-street.csv'], { measures: ['terminations'] });
+ * for await (const { values } of rows) console.log(values);
+ * ```
+ */
+export const computeMeasures = async (
+  files: readonly string[],
+  options: MeasureOptions = {},
+): Promise<MeasureResult> => {
+  const { detectorFile, binMinutes = BIN_MINUTES_DEFAULT, onWarning = () => {} } = options;
+  assertOneOf('binMinutes', binMinutes, BIN_MINUTES);
+  const requested = findMeasures(options.measures ?? MEASURE_NAMES);
+  const detectors =
+    detectorFile === undefined
+      ? []
+      : await withReadErrors(detectorFile, () => readDetectors(detectorFile));
+  const logs = await surveyLogs(files, options);
+  if (logs.length === 0) throw new OperatorError('there is nothing to measure; name other logs');
+  const from = Math.min(...logs.map((log) => log.from));
+  const to = Math.max(...logs.map((log) => log.to));
+  const input: Given = {
+    detectors,
+    file: detectorFile,
+    days: (to - from) / DAY_MS,
+    devices: new Set(logs.flatMap(({ devices }) => [...devices])),
+    codes: new Set(logs.flatMap(({ codes }) => [...codes])),
+  };
+  const measures = selectSupported(requested, input, onWarning);
+  return {
+    measures: measures.map(({ name, title, columns }) => ({ name, title, columns: [...columns] })),
+    rows: streamRows(logs, {
+      measures,
+      detectors,
+      to,
+      binMs: binMinutes * 60_000,
+      tellGaps: (device, gaps) => onWarning(`${device}: ${gapsText(gaps)}`),
+    }),
+  };
+};
+
+const findMeasures = (names: readonly MeasureName[]): Measure[] => {
+  for (const name of names) assertOneOf('each measure', name, MEASURE_NAMES);
+  return [...new Set(names)].flatMap((name) => MEASURES.filter((measure) => measure.name === name));
+};
+
+/** Returns the measures that the input supports, and reports why each other measure is skipped. */
+const selectSupported = (
+  measures: readonly Measure[],
+  input: Given,
+  onWarning: (message: string) => void,
+): Measure[] => {
+  const reasons = measures.map((measure) => whyLeftOut(measure, input));
+  for (const reason of new Set(reasons)) {
+    if (reason === undefined) continue;
+    const names = measures.filter((_, k) => reasons[k] === reason).map(({ name }) => name);
+    onWarning(`left out: ${names.join(', ')}: ${reason}`);
+  }
+  const missingDetectors = withoutDetectors(input);
+  if (missingDetectors !== undefined) onWarning(missingDetectors);
+  return measures.filter((_, k) => reasons[k] === undefined);
+};
+
+async function* streamRows(
+  logs: readonly SurveyedLog[],
+  options: Omit<CountOptions, 'give'>,
+): AsyncGenerator<MeasureRow> {
+  const pending: MeasureRow[] = [];
+  const count = countEvents({
+    ...options,
+    give: ({ name }, values) => pending.push({ measure: name, values }),
+  });
+  for await (const events of eventsInOrder(logs)) {
+    for (const event of events) count.add(event);
+    yield* pending.splice(0);
+  }
+  count.end();
+  yield* pending;
+}

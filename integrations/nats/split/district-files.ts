@@ -1,0 +1,53 @@
+/** Writes the districts of a split city into a directory, one file per district. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathText } from '../../../protocol/assert.ts';
+import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
+import { schemaFrom, writeDistrict, writing } from '../../../runtime/files/written-district.ts';
+
+export interface DistrictFilesOptions {
+  /** The path of the city file, for error messages. */
+  readonly cityFile: string;
+  readonly directory: string;
+  /** Called with the number of files after all checks have passed, before the first write. */
+  readonly onStart: (fileCount: number) => void;
+}
+
+/** Throws `OperatorError` before writing any file if a district or the directory is invalid. */
+export const writeDistrictFiles = (
+  districts: readonly DistrictFile[],
+  { cityFile, directory, onStart }: DistrictFilesOptions,
+): void => {
+  for (const district of districts) assertValid(district, cityFile);
+  const files = new Map(districts.map((district) => [fileNameOf(district), district]));
+  writing(directory, () => makeWritableFolder(directory));
+  assertNoStaleFiles(directory, files);
+  onStart(files.size);
+  for (const [name, district] of files) {
+    const path = join(directory, name);
+    writeDistrict(path, { $schema: schemaFrom(path), ...district });
+  }
+};
+
+/** Some limits, such as the number of links, apply to a district but not to the whole city. */
+const assertValid = (district: DistrictFile, file: string): void => {
+  const result = checkDistrict(district);
+  if (!('problems' in result)) return;
+  const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
+  throw new OperatorError(`${file} makes no sound ${district.name}:\n${list.join('\n')}`);
+};
+
+const fileNameOf = ({ name }: DistrictFile): string =>
+  `${name.replaceAll(/[\s/\\:*?"<>|\p{Cc}]+/gu, '_')}.json`;
+
+/** Districts of an earlier split would overlap with the new ones. */
+const assertNoStaleFiles = (folder: string, files: ReadonlyMap<string, unknown>): void => {
+  const first = readdirSync(folder).find((name) => name.endsWith('.json') && !files.has(name));
+  if (first === undefined) return;
+  throw new OperatorError(
+    `${folder} has ${first}, which is none of the new districts; name an empty folder, or remove the files of the last split`,
+  );
+};

@@ -1,0 +1,62 @@
+/** Runs every scenario of a traffic benchmark with every control and seed, one run at a time. */
+import { basename } from 'node:path';
+import type { Control } from '../../../protocol/district/district.ts';
+import { toSumoTeleportS } from '../drive/drive-options.ts';
+import { asOperatorError } from '../operator-errors.ts';
+import type { OwnControl } from '../own-programs.ts';
+import { readScenario } from '../scenario.ts';
+import type { AnyControl, Row } from './means.ts';
+import { runOwnPrograms } from './own-runs.ts';
+
+/** The parameters that differ between the runs of a benchmark. */
+export interface Run<C extends AnyControl = Control> {
+  readonly file: string;
+  readonly control: C;
+  readonly seed: number;
+  readonly amberS: number | undefined;
+}
+
+export interface BenchmarkOptions {
+  readonly controls: readonly AnyControl[];
+  readonly seeds: readonly number[];
+  /** Returns the amber time for a scenario name, or undefined to keep the network's. */
+  readonly amberOf: (scenario: string) => number | undefined;
+  readonly redClearanceS: number | 'network';
+  readonly teleportAfterS: number;
+  readonly rootDirectory: string | undefined;
+  /** Performs a run under Greenwave's control, with the same signal times as the baselines. */
+  readonly drive: (run: Run) => Promise<Row>;
+}
+
+/** Yields the result of each run as soon as it ends. Throws `OperatorError`. */
+export async function* runBenchmark(
+  files: readonly string[],
+  options: BenchmarkOptions,
+): AsyncGenerator<Row> {
+  for (const file of files) {
+    const scenario = basename(file, '.sumocfg');
+    const amberS = options.amberOf(scenario);
+    for (const control of options.controls) {
+      for (const seed of options.seeds) {
+        if (control === 'sumo-fixed' || control === 'sumo-actuated') {
+          const figures = await runBaseline({ file, control, seed, amberS }, options);
+          yield { scenario, control, seed, ...figures };
+        } else {
+          yield { ...(await options.drive({ file, control, seed, amberS })), scenario };
+        }
+      }
+    }
+  }
+}
+
+const runBaseline = (
+  { file, ...run }: Run<OwnControl>,
+  { redClearanceS, teleportAfterS, rootDirectory }: BenchmarkOptions,
+) =>
+  asOperatorError(async () =>
+    runOwnPrograms(await readScenario(file, { reach: rootDirectory }), {
+      ...run,
+      teleportS: toSumoTeleportS(teleportAfterS),
+      redClearanceS: redClearanceS === 'network' ? 0 : redClearanceS,
+    }),
+  );

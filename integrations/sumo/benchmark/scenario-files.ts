@@ -1,0 +1,61 @@
+/** Finds or generates the scenarios of a traffic benchmark. */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { readFailure } from '../../../runtime/files/system-errors.ts';
+import { asOperatorError } from '../operator-errors.ts';
+import { makeTown } from './fresh-towns.ts';
+
+export interface GenerateOptions {
+  readonly seed: string;
+  readonly count: number;
+  readonly onGenerated: (name: string) => void;
+}
+
+/** Generates scenarios in a new or empty directory, and returns their paths. */
+export const generateScenarios = async (
+  folder: string,
+  { seed, count, onGenerated }: GenerateOptions,
+): Promise<string[]> => {
+  const present = await readdir(folder).catch((error) => {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw new OperatorError(`${folder} cannot be used as a folder for towns; name a new one`);
+  });
+  if (present.length > 0) {
+    throw new OperatorError(
+      `${folder} has files already; name a new folder, or leave out --held-out to use its scenarios`,
+    );
+  }
+  const files: string[] = [];
+  for (let k = 1; k <= count; k += 1) {
+    const name = `town-${`${k}`.padStart(2, '0')}`;
+    files.push(await asOperatorError(() => makeTown(folder, seed, name)));
+    onGenerated(name);
+  }
+  return files;
+};
+
+/** Returns the sorted paths of the scenarios in a directory and its direct subdirectories. */
+export const findScenarios = async (folder: string): Promise<string[]> => {
+  const names = await readdir(folder).catch((error) => {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a folder`);
+    if (code === 'ENOENT') throw new OperatorError(`there is no folder ${folder}`);
+    throw new OperatorError(readFailure(folder, error));
+  });
+  const within = await Promise.all(
+    names.map(async (name) => {
+      const path = join(folder, name);
+      // Symbolic links to folders count as folders; broken links are skipped.
+      const about = await stat(path).catch(() => undefined);
+      if (!about?.isDirectory()) return about ? [path] : [];
+      return (await readdir(path)).map((file) => join(path, file));
+    }),
+  );
+  const files = within
+    .flat()
+    .filter((file) => file.endsWith('.sumocfg'))
+    .sort();
+  if (files.length > 0) return files;
+  throw new OperatorError(`${folder}: there is no .sumocfg in it, nor in a folder of it`);
+};

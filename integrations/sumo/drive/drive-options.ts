@@ -1,0 +1,82 @@
+/** The options of a SUMO run, with the defaults and limits that `greenwave drive` also uses. */
+import { SENSING, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+import { CONTROLS, type Control, INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
+
+/** The progress of a run, in simulated seconds since the start of the scenario. */
+export interface DriveProgress {
+  readonly simulatedS: number;
+  /** Undefined if the scenario has no end time, and runs until its last vehicle arrives. */
+  readonly totalS: number | undefined;
+}
+
+/** Options of `driveScenario`. Times are in seconds, from 0 to 86,400. */
+export interface DriveOptions {
+  /** The signal control strategy. Default: `'adaptive'`. */
+  readonly control?: Control | undefined;
+  /** The level of detail of the vehicle detectors. Default: `'vehicles'`. */
+  readonly sensing?: Sensing | undefined;
+  /** The random seed of SUMO and of the nodes, from 0 to 2³¹ − 1. Default: 1. */
+  readonly seed?: number | undefined;
+  /** The amber time for vehicles. Default: the network's. */
+  readonly amberS?: number | undefined;
+  /** The red clearance time, or `'network'` to keep that of each signal. Default: 0. */
+  readonly redClearanceS?: number | 'network' | undefined;
+  /** The minimum green time. Default: 5. */
+  readonly minGreenS?: number | undefined;
+  /** How long a vehicle may be stuck before SUMO teleports it; 0 for never. Default: 300. */
+  readonly teleportAfterS?: number | undefined;
+  /** Whether nodes use their neighbours' forecasts of approaching vehicles. Default: true. */
+  readonly useForecasts?: boolean | undefined;
+  /** Splits the network into districts of at most this many intersections. Default: no split. */
+  readonly maxDistrictSize?: number | undefined;
+  /** The SUMO time at which the run ends. Default: the scenario's end time. */
+  readonly endS?: number | undefined;
+  /** The directory that all files of the scenario must be in. Default: the scenario's directory. */
+  readonly rootDirectory?: string | undefined;
+  /** Nodes to kill, in the syntax of `--kill`, such as `'leader@600'` or `'n3@600..900'`. */
+  readonly killNodes?: readonly string[] | undefined;
+  /** Network links to cut, in the syntax of `--cut`, such as `'n1-n2@600..900'`. */
+  readonly cutLinks?: readonly string[] | undefined;
+  /** A directory to write `events.csv` and `detectors.csv` to, as input for `computeMeasures`. */
+  readonly eventLogDirectory?: string | undefined;
+  /** Called with each journal line of the nodes. */
+  readonly onJournalLine?: ((line: JournalLine) => void) | undefined;
+  /** Called after each simulation step. */
+  readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
+}
+
+export const DRIVE_DEFAULTS = {
+  control: 'adaptive',
+  sensing: 'vehicles',
+  seed: 1,
+  redClearanceS: 0,
+  minGreenS: 5,
+  teleportAfterS: 300,
+  useForecasts: true,
+} as const satisfies DriveOptions;
+
+export const SEED_MAX = 2 ** 31 - 1;
+const SECONDS = { min: 0, max: 86_400 };
+
+/** Throws `OperatorError` for the first invalid option. */
+export const validateDriveOptions = (options: DriveOptions): void => {
+  const { control, sensing, seed, redClearanceS, maxDistrictSize } = options;
+  if (control !== undefined) assertOneOf('control', control, CONTROLS);
+  if (sensing !== undefined) assertOneOf('sensing', sensing, SENSING);
+  assertInRange('seed', seed, { min: 0, max: SEED_MAX, isInteger: true });
+  assertInRange('maxDistrictSize', maxDistrictSize, {
+    min: 1,
+    max: INTERSECTIONS_MAX,
+    isInteger: true,
+  });
+  if (redClearanceS !== 'network') assertInRange('redClearanceS', redClearanceS, SECONDS);
+  for (const option of ['amberS', 'minGreenS', 'teleportAfterS', 'endS'] as const) {
+    assertInRange(option, options[option], SECONDS);
+  }
+};
+
+/** Converts `teleportAfterS` to SUMO's `--time-to-teleport`, for which -1 means never. */
+export const toSumoTeleportS = (teleportAfterS: number): number =>
+  teleportAfterS === 0 ? -1 : teleportAfterS;

@@ -1,0 +1,146 @@
+/** The public function for SUMO runs. Its result is a stable subset of the internal outcome. */
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { placeFailure } from '../../../runtime/files/system-errors.ts';
+import type { ImportWarning } from '../../../runtime/import/import-result.ts';
+import { asOperatorError } from '../operator-errors.ts';
+import type { DriveOptions } from './drive-options.ts';
+import { type DriveOutcome, drive } from './drive-run.ts';
+import { prepareDrive } from './drive-setup.ts';
+
+/** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
+export interface DriveResult {
+  readonly vehicles: {
+    /** All vehicles that were scheduled to depart. */
+    readonly count: number;
+    readonly arrived: number;
+    /** Vehicles that could not enter the network. */
+    readonly undeparted: number;
+    /** Time loss plus departure delay, averaged over all vehicles, as RESCO defines it. */
+    readonly meanDelayS: number;
+    /** The mean trip duration of the vehicles that departed. */
+    readonly meanTripS: number;
+    /** The mean waiting time of the vehicles that departed. */
+    readonly meanWaitingS: number;
+    /** The mean number of stops of the vehicles that departed. */
+    readonly meanStops: number;
+    /** The share of vehicles that would have reached a signal during green at free-flow speed. */
+    readonly arrivalsOnGreenPercent: number;
+    readonly co2Kg: number;
+    readonly teleports: number;
+    readonly collisions: number;
+    readonly emergencyStops: number;
+  };
+  readonly pedestrians: {
+    readonly count: number;
+    readonly meanDelayS: number;
+    /** The mean time that a pedestrian waited at signalised crossings. */
+    readonly meanWaitingS: number;
+    /** The longest wait at a single crossing. */
+    readonly maxWaitingS: number;
+  };
+  /** The longest red time that a waiting vehicle or pedestrian faced. */
+  readonly maxRedWaitS: number;
+  /** The number of safety violations. It is 0 for a safe run. */
+  readonly violationCount: number;
+  /** Descriptions of the first ten safety violations. */
+  readonly violations: readonly string[];
+  /** The injected faults and their repairs. */
+  readonly faults: readonly { readonly atS: number; readonly description: string }[];
+  /** The leader of each district at the start, and each leader that was elected later. */
+  readonly leaders: readonly {
+    readonly atS: number;
+    readonly leader: string;
+    readonly term: number;
+    /** Set if the network was split into several districts. */
+    readonly district?: string;
+  }[];
+  /** The total time in which a district had no leader. */
+  readonly leaderlessS: number;
+  /** The periods in which an intersection was flashing. */
+  readonly flashingPeriods: readonly {
+    readonly intersection: string;
+    readonly atS: number;
+    readonly durationS: number;
+  }[];
+  /** The warnings from importing the scenario's network. */
+  readonly importWarnings: readonly ImportWarning[];
+  /** The first SUMO warning of each kind, with the number of warnings of that kind. */
+  readonly sumoWarnings: readonly { readonly message: string; readonly count: number }[];
+  /** The name and version that SUMO reports. Its emission model depends on the version. */
+  readonly sumoVersion: string;
+}
+
+/**
+ * Runs a SUMO scenario with its traffic lights controlled by simulated Greenwave nodes, as
+ * `greenwave drive` does. SUMO must be on `PATH` or in `SUMO_HOME`. The same scenario, options and
+ * SUMO version give the same result.
+ *
+ * @param file - The path of a SUMO configuration (`.sumocfg`).
+ * @param options - The control strategy, the signal times and the faults to inject.
+ * @returns Traffic statistics, safety violations and the effects of the faults. An unsafe run does
+ * not throw: check `violationCount`.
+ * @throws `OperatorError` if an option or the scenario is invalid, a file cannot be read or
+ * written, or SUMO is missing or fails.
+ * @example
+ * ```ts
+ * import { driveScenario } from 'greenwave/sumo';
+ *
+ * const result = await driveScenario('town.sumocfg', { amberS: 3, killNodes: ['leader@600'] });
+ * console.log(result.vehicles.meanDelayS, result.violationCount);
+ * ```
+ */
+export const driveScenario = async (
+  file: string,
+  options: DriveOptions = {},
+): Promise<DriveResult> => {
+  const importWarnings: ImportWarning[] = [];
+  try {
+    const outcome = await asOperatorError(async () =>
+      drive(await prepareDrive(file, options, (warnings) => importWarnings.push(...warnings))),
+    );
+    return toDriveResult(outcome, importWarnings);
+  } catch (error) {
+    const message = placeFailure(error);
+    throw message === undefined ? error : new OperatorError(message);
+  }
+};
+
+const toDriveResult = (
+  outcome: DriveOutcome,
+  importWarnings: readonly ImportWarning[],
+): DriveResult => ({
+  vehicles: {
+    count: outcome.vehicles,
+    arrived: outcome.arrived,
+    undeparted: outcome.waitingOutside,
+    meanDelayS: outcome.meanDelayS,
+    meanTripS: outcome.meanTripS,
+    meanWaitingS: outcome.meanWaitingS,
+    meanStops: outcome.meanStops,
+    arrivalsOnGreenPercent: outcome.arrivalsOnGreenPercent,
+    co2Kg: outcome.co2Kg,
+    teleports: outcome.teleports,
+    collisions: outcome.collisions,
+    emergencyStops: outcome.emergencyStops,
+  },
+  pedestrians: {
+    count: outcome.people,
+    meanDelayS: outcome.meanPeopleDelayS,
+    meanWaitingS: outcome.meanPeopleWaitingS,
+    maxWaitingS: outcome.longestPeopleWaitingS,
+  },
+  maxRedWaitS: outcome.longestRedS,
+  violationCount: outcome.unsafe,
+  violations: outcome.findings,
+  faults: outcome.deeds.map(({ atS, what }) => ({ atS, description: what })),
+  leaders: outcome.leaders,
+  leaderlessS: outcome.leaderlessS,
+  flashingPeriods: outcome.flashing.map(({ intersection, atS, forS }) => ({
+    intersection,
+    atS,
+    durationS: forS,
+  })),
+  importWarnings,
+  sumoWarnings: outcome.warnings,
+  sumoVersion: outcome.sumo,
+});

@@ -1,0 +1,66 @@
+/**
+ * Prepares a SUMO run from its options. This is separate from the run itself, so that a caller can
+ * validate its own options against the district before SUMO starts.
+ */
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { type ImportWarning, toImportWarning } from '../../../runtime/import/import-result.ts';
+import { splitCity } from '../../nats/split/split-city.ts';
+import { readScenario } from '../scenario.ts';
+import {
+  DRIVE_DEFAULTS,
+  type DriveOptions,
+  toSumoTeleportS,
+  validateDriveOptions,
+} from './drive-options.ts';
+import type { DriveSetup } from './drive-run.ts';
+import { filedDistrict, soundDistrict } from './driven-district.ts';
+import { readFaults } from './fault-script.ts';
+
+/**
+ * Reads the scenario, imports its network and parses the faults. `onImport` receives the import
+ * warnings before the district is validated. Throws `OperatorError` or `SumoError`.
+ */
+export const prepareDrive = async (
+  file: string,
+  options: DriveOptions,
+  onImport: (warnings: readonly ImportWarning[]) => void,
+): Promise<DriveSetup> => {
+  validateDriveOptions(options);
+  const { endS, maxDistrictSize, killNodes = [], cutLinks = [] } = options;
+  const scenario = await readScenario(file, { reach: options.rootDirectory });
+  if (endS !== undefined && endS <= scenario.beginS) {
+    throw new OperatorError(`--until must be after ${scenario.beginS} s, when the scenario begins`);
+  }
+  const settings = {
+    control: options.control ?? DRIVE_DEFAULTS.control,
+    amber: options.amberS,
+    redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
+    minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
+    forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
+  };
+  const imported = filedDistrict(scenario, settings, (warnings) =>
+    onImport(warnings.map(toImportWarning)),
+  );
+  const district = soundDistrict(imported, scenario);
+  const faults = readFaults({ kill: killNodes, cut: cutLinks }, district);
+  if (maxDistrictSize !== undefined && faults.length > 0) {
+    throw new OperatorError('--kill and --cut are for one district: leave out --most');
+  }
+  const parts =
+    maxDistrictSize === undefined
+      ? [district]
+      : splitCity(imported, maxDistrictSize).districts.map((part) => soundDistrict(part, scenario));
+  return {
+    scenario,
+    district,
+    parts,
+    faults,
+    sensing: options.sensing ?? DRIVE_DEFAULTS.sensing,
+    seed: options.seed ?? DRIVE_DEFAULTS.seed,
+    endS: endS ?? scenario.endS,
+    teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
+    eventLog: options.eventLogDirectory,
+    journal: options.onJournalLine,
+    onProgress: options.onProgress,
+  };
+};

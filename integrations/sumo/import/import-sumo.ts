@@ -1,0 +1,88 @@
+/** Imports a SUMO network, a SUMO scenario or an OpenStreetMap file, detected by its content. */
+import { CITY_INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
+import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
+import {
+  defaultDistrictName,
+  type ImportResult,
+  validateImport,
+  withImportErrors,
+} from '../../../runtime/import/import-result.ts';
+import { assertInRange } from '../../../runtime/option-checks.ts';
+import { SumoError } from '../error.ts';
+import { networkText } from '../files.ts';
+import { asOperatorError } from '../operator-errors.ts';
+import { isConfiguration, readScenario } from '../scenario.ts';
+import { NetworkError, readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
+import { importNetwork } from './import-network.ts';
+import { isStreetMap, networkOfStreetMap } from './street-map.ts';
+
+/** Options of {@link importSumo}. */
+export interface SumoImportOptions {
+  /** The name of the district. Default: the file name without its extension. */
+  readonly name?: string | undefined;
+  /** The amber time for vehicles, from 0.1 to 600. Default: the network's. */
+  readonly amberS?: number | undefined;
+  /** The red clearance time, from 0 to 60. Default: the network's. */
+  readonly redClearanceS?: number | undefined;
+  /** The minimum green time, from 0.1 to 600. Default: the network's, at most 5. */
+  readonly minGreenS?: number | undefined;
+  /**
+   * Keeps the clearance times of the network's programs, even where pedestrians need longer to
+   * cross. Default: false.
+   */
+  readonly keepClearanceTimes?: boolean | undefined;
+  /** The directory that all files of a scenario must be in. Default: the scenario's directory. */
+  readonly rootDirectory?: string | undefined;
+}
+
+/** The valid signal times of an import, in seconds. */
+export const IMPORT_RANGES = {
+  amberS: { min: 0.1, max: 600 },
+  redClearanceS: { min: 0, max: 60 },
+  minGreenS: { min: 0.1, max: 600 },
+} as const;
+
+/**
+ * Converts the traffic lights of a SUMO network into a district, as `greenwave import` does.
+ * SUMO must be installed only for OpenStreetMap files, which its `netconvert` converts first.
+ *
+ * @param file - The path of a network (`.net.xml`), a scenario (`.sumocfg`) or a map (`.osm`).
+ * @param options - The district name, and signal times that override the network's.
+ * @returns The content of a district file, and warnings about what was changed or omitted.
+ * @throws `OperatorError` if an option is invalid, the file cannot be read, or it does not yield a
+ * valid district.
+ * @example
+ * ```ts
+ * import { importSumo } from 'greenwave/sumo';
+ *
+ * const { district, warnings } = await importSumo('town.net.xml', { amberS: 3 });
+ * ```
+ */
+export const importSumo = async (
+  file: string,
+  options: SumoImportOptions = {},
+): Promise<ImportResult> => {
+  const { name = defaultDistrictName(file), amberS, redClearanceS, minGreenS } = options;
+  assertInRange('amberS', amberS, IMPORT_RANGES.amberS);
+  assertInRange('redClearanceS', redClearanceS, IMPORT_RANGES.redClearanceS);
+  assertInRange('minGreenS', minGreenS, IMPORT_RANGES.minGreenS);
+  const imported = await withImportErrors(file, [NetworkError, SumoError], async () =>
+    importNetwork(await readNetwork(file, options.rootDirectory), {
+      name,
+      isNumbered: true,
+      lightsMax: CITY_INTERSECTIONS_MAX,
+      ...(amberS !== undefined && { amberS }),
+      ...(redClearanceS !== undefined && { redClearanceS }),
+      ...(minGreenS !== undefined && { minGreenS }),
+      ...(options.keepClearanceTimes && { asFiled: true }),
+    }),
+  );
+  return validateImport(file, imported);
+};
+
+const readNetwork = async (file: string, reach: string | undefined): Promise<SumoNetwork> => {
+  if (isStreetMap(await readFirstChunk(file))) return networkOfStreetMap(file);
+  if (!(await isConfiguration(file))) return readSumoNetwork(networkText(file));
+  const scenario = await asOperatorError(() => readScenario(file, { reach, isForPrograms: true }));
+  return scenario.roads;
+};

@@ -1,0 +1,8 @@
+/** The entry point `greenwave/sumo`: imports SUMO networks and runs SUMO scenarios. */
+export { OperatorError } from '../../runtime/files/operator-error.ts';
+export type { ImportResult, ImportWarning } from '../../runtime/import/import-result.ts';
+export type { DriveOptions, DriveProgress } from './drive/drive-options.ts';
+export type { DriveResult } from './drive/drive-scenario.ts';
+export { driveScenario } from './drive/drive-scenario.ts';
+export type { SumoImportOptions } from './import/import-sumo.ts';
+export { importSumo } from './import/import-sumo.ts';

@@ -1,0 +1,67 @@
+/**
+ * Streams large text files from untrusted sources. Compression is detected by content rather than
+ * by file name, and the length limit applies after decompression.
+ */
+import { createReadStream } from 'node:fs';
+import { pipeline } from 'node:stream';
+import { createUnzip } from 'node:zlib';
+import { EncodingError, InputDecoder } from '../../protocol/input-text.ts';
+
+/** A file is too long or cannot be decoded. The message is printed after the file name. */
+export class TextFileError extends Error {
+  override readonly name = 'TextFileError';
+}
+
+/** Yields the decoded text of a file in chunks. Throws `TextFileError` and file system errors. */
+export async function* streamText(file: string, charactersMax: number): AsyncGenerator<string> {
+  const decoder = new InputDecoder();
+  let length = 0;
+  try {
+    for await (const bytes of streamBytes(file)) {
+      const text = decoder.write(bytes);
+      length += text.length;
+      if (length > charactersMax) {
+        throw new TextFileError(
+          `it has more than ${charactersMax} characters, and is read no further`,
+        );
+      }
+      yield text;
+    }
+    yield decoder.end();
+  } catch (error) {
+    throw error instanceof EncodingError ? new TextFileError(error.message) : error;
+  }
+}
+
+/** Reads the first chunk of a text file, which is enough to detect its format. */
+export const readFirstChunk = async (file: string): Promise<string> => {
+  for await (const chunk of streamText(file, Number.POSITIVE_INFINITY)) return chunk;
+  return '';
+};
+
+/** Yields the content of a file, decompressed if it is in gzip or zlib format. */
+export async function* streamBytes(file: string): AsyncGenerator<Uint8Array> {
+  const stream = createReadStream(file);
+  try {
+    yield* decompress(stream[Symbol.asyncIterator]());
+  } finally {
+    // Callers may stop iterating before the end of the file.
+    stream.destroy();
+  }
+}
+
+async function* decompress(stored: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const { value: head, done } = await stored.next();
+  if (done) return;
+  const whole = async function* () {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => stored };
+  };
+  // The pipeline's callback can ignore errors, because iterating its last stream throws them.
+  if (isCompressed(head)) yield* pipeline(whole, createUnzip(), () => {});
+  else yield* whole();
+}
+
+/** Detects a gzip (RFC 1952) or zlib (RFC 1950) header. XML cannot start with either. */
+const isCompressed = ([first, second = 0]: Uint8Array): boolean =>
+  (first === 0x1f && second === 0x8b) || (first === 0x78 && (0x7800 + second) % 31 === 0);

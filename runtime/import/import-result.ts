@@ -1,0 +1,75 @@
+/** The public result of an import, and the steps that the SUMO and Synchro importers share. */
+import { basename } from 'node:path';
+import { pathText } from '../../protocol/assert.ts';
+import { checkCity } from '../../protocol/district/check-city.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { unreadable } from '../files/district-file.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { TextFileError } from '../files/text-stream.ts';
+import type { Import, Warning } from './imported-district.ts';
+
+/** Describes something that an import changed or omitted. */
+export interface ImportWarning {
+  /** The affected part of the input, such as the id of a traffic light. */
+  readonly location: string;
+  /** A description for people. Its wording may change between releases. */
+  readonly message: string;
+}
+
+/** The result of importing a file. */
+export interface ImportResult {
+  /**
+   * The validated content of a district file. If it has more intersections than one district
+   * allows, it describes a city, which `greenwave split` divides into districts.
+   */
+  readonly district: DistrictFile;
+  readonly warnings: readonly ImportWarning[];
+}
+
+const NAME_LENGTH_MAX = 64;
+
+/** Derives the default district name from the name of the imported file. */
+export const defaultDistrictName = (file: string): string =>
+  basename(file)
+    .replace(/(\.sumocfg|\.csv|\.osm(\.gz)?|(\.net)?(\.xml)?(\.gz)?)$/i, '')
+    .slice(0, NAME_LENGTH_MAX) || 'district';
+
+/** Whether a file has too many intersections to run as one district. */
+export const isCity = ({ intersections }: DistrictFile): boolean =>
+  intersections.length > INTERSECTIONS_MAX;
+
+export const toImportWarning = ({ place, message }: Warning): ImportWarning => ({
+  location: place,
+  message,
+});
+
+/** Validates the district imported from `file`. Throws an `OperatorError` that lists all problems. */
+export const validateImport = (file: string, { district, warnings }: Import): ImportResult => {
+  const result = isCity(district) ? checkCity(district) : checkDistrict(district);
+  if ('problems' in result) {
+    const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
+    throw new OperatorError(`${file} makes no sound district:\n${list.join('\n')}`);
+  }
+  return { district, warnings: warnings.map(toImportWarning) };
+};
+
+/**
+ * Runs `read`, and converts file system errors and the given parser errors into an `OperatorError`
+ * that names the file.
+ */
+export const withImportErrors = async <T>(
+  file: string,
+  parserErrors: readonly (new (message: string) => Error)[],
+  read: () => Promise<T>,
+): Promise<T> => {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    if ([TextFileError, ...parserErrors].some((kind) => error instanceof kind)) {
+      throw new OperatorError(`${file}: ${error.message}; nothing was imported`);
+    }
+    throw 'code' in error ? unreadable(file, error) : error;
+  }
+};

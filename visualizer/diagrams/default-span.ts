@@ -1,0 +1,15 @@
+/** Selects the period that the time-space diagram of a SUMO run shows by default. */
+import type { DriveSetup } from '../../integrations/sumo/drive/drive-run.ts';
+import type { Span } from '../../simulation/traffic/lamp-strip.ts';
+
+const SPAN_S = 600;
+const BEFORE_FAULT_S = 120;
+
+/** Returns ten minutes around the first fault, or in the middle of a run without faults. */
+export const defaultSpan = ({ scenario: { beginS }, endS, faults = [] }: DriveSetup): Span => {
+  const [fault] = faults;
+  const durationS = Math.max(SPAN_S, (endS ?? beginS + 2 * SPAN_S) - beginS);
+  const startS = fault ? fault.atS - BEFORE_FAULT_S : (durationS - SPAN_S) / 2;
+  const fromMs = 1000 * Math.max(0, Math.min(startS, durationS - SPAN_S));
+  return { fromMs, toMs: fromMs + SPAN_S * 1000 };
+};
