@@ -13,6 +13,8 @@
  * out what a city does not use. Only the modules of Node must be excluded by hand.
  */
 
+/// <reference types="node" preserve="true" />
+
 // A node on this host, or on whatever it is handed.
 
 export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
