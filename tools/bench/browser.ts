@@ -7,16 +7,9 @@ import { createReadStream, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import chromium from '@sparticuz/chromium';
 import { type Browser, chromium as playwright } from 'playwright-core';
-
-const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-
-/** The page as `npm run build` leaves it, seen from this file or from its compiled form. */
-const built = [at('../../dist/page/'), at('../page/')].find((folder) =>
-  existsSync(join(folder, 'index.html')),
-);
+import { installed } from '../../runtime/files/installation.ts';
 
 export const launch = async (): Promise<Browser> =>
   playwright.launch({
@@ -40,8 +33,10 @@ export interface Site {
 
 /** Serves the page as any static server would. */
 export const serveStatic = async (): Promise<Site> => {
-  const folder = built;
-  if (folder === undefined) throw new Error('the page is not built: npm run build:page');
+  const folder = installed('dist/page');
+  if (!existsSync(join(folder, 'index.html'))) {
+    throw new Error('the page is not built: npm run build:page');
+  }
   const server = createServer(({ url = '/' }, response) => {
     const { pathname } = new URL(url, 'http://here');
     const file = join(folder, pathname === '/' ? 'index.html' : pathname);

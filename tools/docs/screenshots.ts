@@ -3,8 +3,8 @@
  * so that they can be reproduced.
  */
 import { mkdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
+import { installed } from '../../runtime/files/installation.ts';
 import type { PastAction } from '../../visualizer/sources/city-messages.ts';
 import { launch, serveStatic } from '../bench/browser.ts';
 
@@ -88,7 +88,7 @@ const isAt = async (page: Page, atMs: number): Promise<void> => {
   while (Number(await track.getAttribute('max')) < atMs) await page.waitForTimeout(100);
 };
 
-const folder = fileURLToPath(new URL('../../../docs/pictures/', import.meta.url));
+const folder = installed('docs/pictures/');
 mkdirSync(folder, { recursive: true });
 /** The pictures that were named, or all. */
 const named = process.argv.slice(2);
