@@ -90,6 +90,20 @@ describe('the layers', () => {
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
+  test('of the web UI import no Node module, and only the listed packages', () => {
+    // `server/` and `diagrams/` run in Node.js: one serves the UI, the other writes SVG files.
+    const runsInNode = (path: string) => /^visualizer\/(server|diagrams)\//.test(path);
+    const packages = /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*)$/;
+    const inBrowser = imports.filter(
+      ({ folder, from }) => folder === 'visualizer' && !runsInNode(from),
+    );
+    expect(inBrowser.length).toBeGreaterThan(100);
+    const forbidden = inBrowser.filter(({ to, isLocal }) =>
+      isLocal ? runsInNode(to) || to.startsWith('runtime/') : !packages.test(to),
+    );
+    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  });
+
   test('import TypeBox values through the one module that the build bundles', () => {
     const direct = imports.filter(({ to, isType }) => /^typebox\b/.test(to) && !isType);
     expect([...new Set(direct.map(({ from }) => from))]).toEqual(['protocol/typebox.ts']);
