@@ -7,23 +7,22 @@ import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import {
   type CoverageTold,
   coverageIn,
-  loadCoverage,
+  machineCoverage,
   tallyOf,
   worstOf,
 } from '../../visualizer/views/statecharts/coverage.ts';
 
-const told = await loadCoverage();
 const chart = charts.find(({ name }) => name === 'election');
 if (!chart) throw new Error('there is no election');
 const [first] = chart.transitions;
 if (!first) throw new Error('the election does nothing');
 
 const missing = (...uncovered: CoverageTold['uncovered'][number][]): CoverageTold[] =>
-  told.map((one) => ({ ...one, uncovered }));
+  machineCoverage.map((one) => ({ ...one, uncovered }));
 
 describe.each(charts)('the chart of $name', (one) => {
   test('has coverage for each of its states and transitions', () => {
-    const covered = coverageIn(one, told);
+    const covered = coverageIn(one, machineCoverage);
     expect([...(covered?.states.values() ?? [])]).not.toContain('missing');
     expect(covered?.transitions.size).toBe(one.transitions.length);
     expect([...(covered?.transitions.values() ?? [])]).not.toContain('missing');
@@ -49,8 +48,8 @@ test('a line is as good as the worst of its transitions, and partly covered when
 });
 
 test('covered places are counted by kind', () => {
-  const [election] = told.filter(({ machine }) => machine === 'election');
-  if (!election) throw new Error('nothing is told of the election');
+  const [election] = machineCoverage.filter(({ machine }) => machine === 'election');
+  if (!election) throw new Error('nothing is machineCoverage of the election');
   const tally = tallyOf(election);
   expect(tally.map(({ kind }) => kind)).toEqual(['state', 'transition', 'guard']);
   for (const { covered, all } of tally) expect(covered).toBe(all);

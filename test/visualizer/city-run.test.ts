@@ -7,8 +7,7 @@ import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { cityPlan, cityQuery } from '../../visualizer/sources/city-link.ts';
 import { CityRun } from '../../visualizer/sources/city-run.ts';
-import { districtNames, isDistrictName } from '../../visualizer/sources/district-names.ts';
-import { districtNamed } from '../../visualizer/sources/districts.ts';
+import { districtNamed, districts, isDistrictName } from '../../visualizer/sources/districts.ts';
 
 const plan = { seed: 11, district: town(9) };
 
@@ -100,11 +99,11 @@ test('an action on a node that does not exist is refused', () => {
   expect(() => new CityRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('no node n77');
 });
 
-test.each(Object.keys(districtNames).filter((name) => !/\d\d/.test(name)))(
+test.each(Object.keys(districts).filter((name) => !/\d\d/.test(name)))(
   'the district %s elects a leader within seconds',
   async (name) => {
     if (!isDistrictName(name)) throw new Error(name);
-    const district = await districtNamed(name);
+    const district = districtNamed(name);
     const run = new CityRun({ seed: 11, district });
     const history = new History(run.opening);
     await run.run(8_000);

@@ -52,7 +52,7 @@ test.each([
   expect(() => readJournal(text, 'file')).toThrow(why);
 });
 
-test('a journal is read in the encoding of the shell that saved it, and up to where it was cut off', async () => {
+test('a journal is read in the encoding of the shell that saved it, and up to where it was cut off', () => {
   const lines = ['ä', 'b'].map((message) => ({ t: 1, node: 'a', kind: 'error', message }));
   const text = lines.map((line) => `${JSON.stringify(line)}\r\n`).join('');
   const utf8 = Buffer.from(text);
@@ -63,6 +63,6 @@ test('a journal is read in the encoding of the shell that saved it, and up to wh
     Buffer.concat([utf8, Buffer.from('{"t":2,"node":"ä').subarray(0, -1)]),
   ];
   for (const bytes of saved) {
-    expect(readJournal(await decodeJournal(bytes), 'saved').lines).toEqual(lines);
+    expect(readJournal(decodeJournal(bytes), 'saved').lines).toEqual(lines);
   }
 });

@@ -271,7 +271,7 @@ describe('the shipped arterial', () => {
   let history: History;
   let corridor: Corridor;
   beforeAll(async () => {
-    const run = new CityRun({ seed: 5, district: await districtNamed('arterial') });
+    const run = new CityRun({ seed: 5, district: districtNamed('arterial') });
     history = new History(run.opening);
     await run.run(430_000);
     history.append(run.take());

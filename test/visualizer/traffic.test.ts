@@ -76,7 +76,7 @@ describe('in a simulated city', () => {
   let run: CityRun;
   let history: History;
   beforeAll(async () => {
-    run = new CityRun({ seed: 5, district: await districtNamed('arterial') });
+    run = new CityRun({ seed: 5, district: districtNamed('arterial') });
     history = new History(run.opening);
     await run.run(150_000);
     history.append(run.take());

@@ -211,8 +211,8 @@ const PARTS: Readonly<Record<string, () => string>> = {
 };
 
 /**
- * The charts that the page draws, one a line. It has them as data, so that it need not load the
- * machines to draw them, and because the names of inline guards would be shortened with the page.
+ * The charts that the web UI draws, one per line. They are generated ahead of time because guards such
+ * as `and` and `not` are identified by their function names, which the minifier changes.
  */
 const chartData = (): string => {
   const all = Object.entries({ ...concerns, node: nodeMachine });

@@ -1,6 +1,5 @@
 /**
  * The page of the centre: all districts of a city on a map and in a list, and one of them in detail.
- * It is a bundle of its own, so that the page of a single district stays as small as it is.
  */
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';

@@ -3,10 +3,9 @@
  * the open views.
  */
 import { signal } from '@preact/signals';
-import type { ComponentType } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { Icon } from '../elements/icon.tsx';
-import type { PaneProps, View, ViewModel } from '../view-model/view-model.ts';
+import type { ViewModel } from '../view-model/view-model.ts';
 import { views } from '../views/views.ts';
 
 const PANES_MAX = 2;
@@ -84,7 +83,7 @@ export const Panes = ({ model }: { model: ViewModel }) => {
             )}
           </div>
           <div class="pane-body" role="tabpanel">
-            <Opened view={views.find((view) => view.id === id)} model={model} />
+            <PaneBody id={id} model={model} />
           </div>
         </section>
       ))}
@@ -92,17 +91,7 @@ export const Panes = ({ model }: { model: ViewModel }) => {
   );
 };
 
-type Loaded = { view: View; Pane: ComponentType<PaneProps> } | { view: View; why: string };
-
-const Opened = ({ view, model }: { view: View | undefined; model: ViewModel }) => {
-  const [loaded, setLoaded] = useState<Loaded>();
-  useEffect(() => {
-    view?.load().then(
-      ({ Pane }) => setLoaded({ view, Pane }),
-      (error: Error) => setLoaded({ view, why: error.message }),
-    );
-  }, [view]);
-  if (!loaded || loaded.view !== view) return <p class="empty">Loading …</p>;
-  if ('why' in loaded) return <p class="empty bad">This view cannot be loaded: {loaded.why}</p>;
-  return <loaded.Pane model={model} />;
+const PaneBody = ({ id, model }: { id: string; model: ViewModel }) => {
+  const view = views.find((one) => one.id === id);
+  return view ? <view.Pane model={model} /> : null;
 };

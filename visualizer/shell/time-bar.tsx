@@ -5,6 +5,7 @@
 
 import { Icon } from '../elements/icon.tsx';
 import type { Note } from '../model/district-view.ts';
+import { journalText } from '../sources/file-source.ts';
 import { timeText } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
@@ -117,7 +118,6 @@ const Keep = ({ model }: { model: ViewModel }) => {
     if (!moment) return;
     const { history, district } = moment;
     const contents = await model.source.allContents?.();
-    const { journalText } = await import('../sources/file-source.ts');
     const file = new Blob([journalText(history.opening(), contents)], {
       type: 'application/x-ndjson',
     });

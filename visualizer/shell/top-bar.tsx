@@ -7,7 +7,9 @@ import { LogError } from '../../integrations/event-log/log-error.ts';
 import { Icon } from '../elements/icon.tsx';
 import { leaderOf, standingOrders } from '../model/district-view.ts';
 import { cityPlan } from '../sources/city-link.ts';
-import { districtNames, isDistrictName } from '../sources/district-names.ts';
+import { districts, isDistrictName } from '../sources/districts.ts';
+import { openEventLogs } from '../sources/event-log-source.ts';
+import { decodeJournal, FILE_BYTES_MAX, FileSource, readJournal } from '../sources/file-source.ts';
 import type { Source } from '../sources/source.ts';
 import { isServedLive, liveAddress, type SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
@@ -88,25 +90,18 @@ const Summary = ({ model }: { model: ViewModel }) => {
   );
 };
 
-/**
- * Opens a journal, or event logs with the table of their detectors. Most who come open no file, so
- * what reads one is loaded only now.
- */
+/** Opens a journal, or event logs together with their detector table. */
 const openFiles = async (files: readonly File[]): Promise<Source> => {
-  const { decodeJournal, FILE_BYTES_MAX, FileSource, readJournal } = await import(
-    '../sources/file-source.ts'
-  );
   const [file] = files;
   if (!file || files.reduce((sum, { size }) => sum + size, 0) > FILE_BYTES_MAX) {
     throw new Error('it is too large for a page');
   }
   if (files.length > 1 || !isObject(await file.slice(0, 100).arrayBuffer())) {
-    const { openEventLogs } = await import('../sources/event-log-source.ts');
     const source = await openEventLogs(files);
     panes.show(0, 'measures');
     return source;
   }
-  const text = await decodeJournal(new Uint8Array(await file.arrayBuffer()));
+  const text = decodeJournal(new Uint8Array(await file.arrayBuffer()));
   return new FileSource(file.name, readJournal(text, file.name));
 };
 
@@ -154,9 +149,9 @@ const SourceMenu = ({ model, go, open }: Props) => {
         <option value="">{title}</option>
         {isServedLive() && kind !== 'live' && <option value="live">The live district</option>}
         <optgroup label="Simulated in this page">
-          {Object.entries(districtNames).map(([name, text]) => (
+          {Object.entries(districts).map(([name, district]) => (
             <option key={name} value={name}>
-              {text}
+              {district.title}
             </option>
           ))}
         </optgroup>

@@ -1,6 +1,6 @@
 /** A link to a moment of a city: its seed, its district, the time, and the actions so far. */
 import type { CityPlan, PastAction } from './city-messages.ts';
-import { isDistrictName } from './district-names.ts';
+import { isDistrictName } from './districts.ts';
 
 /**
  * The longest run before a page shows something, whatever a link asks for. In virtual milliseconds.

@@ -3,7 +3,7 @@
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
 import type { Opening } from '../model/snapshot.ts';
-import type { DistrictName } from './district-names.ts';
+import type { DistrictName } from './districts.ts';
 
 /**
  * An action and its time. A run depends on these, the seed and the district alone. The names of the

@@ -11,7 +11,7 @@ import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
 import { cityQuery } from './city-link.ts';
 import type { CityPlan, FromCity, PastAction, ToCity } from './city-messages.ts';
-import { districtNames } from './district-names.ts';
+import { districts } from './districts.ts';
 import type { CityClock, Source, SourceListener } from './source.ts';
 
 /**
@@ -40,7 +40,7 @@ export class CitySource implements Source {
   constructor(plan: CityPlan) {
     this.#plan = plan;
     this.#done = [...plan.done];
-    this.title = `${districtNames[plan.district]}, seed ${plan.seed}`;
+    this.title = `${districts[plan.district].title}, seed ${plan.seed}`;
     this.pump = {
       setSpeed: (times) => {
         this.#speed = times;
@@ -55,7 +55,7 @@ export class CitySource implements Source {
     this.#worker.addEventListener('message', ({ data }: MessageEvent<FromCity>) =>
       this.#hear(data),
     );
-    this.#worker.addEventListener('error', ({ message }) => {
+    this.#worker.addEventListener('error', ({ message = 'its worker could not be loaded' }) => {
       sink.link({ state: 'lost', why: `the city failed: ${message}` });
     });
     this.#tell({ kind: 'begin', plan: this.#plan });

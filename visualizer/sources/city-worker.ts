@@ -22,7 +22,7 @@ const ran = (now: CityRun): FromCity => {
 };
 
 const begin = async (plan: CityPlan): Promise<void> => {
-  run = new CityRun({ seed: plan.seed, district: await districtNamed(plan.district) });
+  run = new CityRun({ seed: plan.seed, district: districtNamed(plan.district) });
   tell({ kind: 'began', opening: run.opening });
   for (const { atMs, deed } of plan.done) {
     await passTo(run, atMs);

@@ -1,25 +1,29 @@
-/**
- * The districts for a city in the page, by the names in links. Files are loaded when they are
- * needed.
- */
-import type { DistrictFile } from '../../protocol/district/district.ts';
-import { type District, withDefaults } from '../../protocol/district/whole-district.ts';
+/** The districts that the web UI can simulate, keyed by the names that appear in URLs. */
+import arterial from '../../districts/arterial.json' with { type: 'json' };
+import shared from '../../districts/shared.json' with { type: 'json' };
+import { ConfigError } from '../../protocol/assert.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import type { District } from '../../protocol/district/whole-district.ts';
 import { town } from '../../simulation/district/town.ts';
-import type { DistrictName } from './district-names.ts';
 
-/** Shipped districts are checked by tests, so that the page need not load the check. */
-const shipped = ({ default: file }: { default: unknown }): District =>
-  withDefaults(file as DistrictFile);
-
-const DISTRICTS: Record<DistrictName, () => District | Promise<District>> = {
-  arterial: async () =>
-    shipped(await import('../../districts/arterial.json', { with: { type: 'json' } })),
-  town9: () => town(9),
-  town25: () => town(25),
-  town100: () => town(100),
-  town200: () => town(200),
-  shared: async () =>
-    shipped(await import('../../districts/shared.json', { with: { type: 'json' } })),
+const parseDistrict = (file: unknown): District => {
+  const result = checkDistrict(file);
+  if ('problems' in result) throw new ConfigError(result.problems);
+  return result.district;
 };
 
-export const districtNamed = async (name: DistrictName): Promise<District> => DISTRICTS[name]();
+export const districts = {
+  town9: { title: 'Town of 9', create: () => town(9) },
+  arterial: { title: 'Arterial of 6', create: () => parseDistrict(arterial) },
+  shared: { title: 'One shared intersection', create: () => parseDistrict(shared) },
+  town25: { title: 'Town of 25', create: () => town(25) },
+  town100: { title: 'Town of 100', create: () => town(100) },
+  town200: { title: 'Town of 200', create: () => town(200) },
+};
+
+export type DistrictName = keyof typeof districts;
+
+export const isDistrictName = (name: string): name is DistrictName =>
+  Object.hasOwn(districts, name);
+
+export const districtNamed = (name: DistrictName): District => districts[name].create();

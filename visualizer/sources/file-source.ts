@@ -4,6 +4,7 @@
  * them.
  */
 
+import { InputDecoder } from '../../protocol/input-text.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../model/apply-line.ts';
 import { emptyView, type Streets } from '../model/district-view.ts';
@@ -17,10 +18,7 @@ export const FILE_BYTES_MAX = 512 * 1024 * 1024;
  * The text of a saved journal. `>` of Windows PowerShell saves UTF-16. A journal whose writer was
  * killed may end within a character, which is left out.
  */
-export const decodeJournal = async (bytes: Uint8Array): Promise<string> => {
-  const { InputDecoder } = await import('../../protocol/input-text.ts');
-  return new InputDecoder().write(bytes);
-};
+export const decodeJournal = (bytes: Uint8Array): string => new InputDecoder().write(bytes);
 
 /**
  * Parses a journal. Throws an error that names the first invalid line. A last line that is cut off,

@@ -6,6 +6,7 @@
 import { cityPlan } from './city-link.ts';
 import type { CityPlan } from './city-messages.ts';
 import { CitySource } from './city-source.ts';
+import { LiveSource } from './live-source.ts';
 import type { Source } from './source.ts';
 
 export type SourceAddress =
@@ -15,11 +16,10 @@ export type SourceAddress =
 /** The token is kept for this browser tab only. */
 const TOKEN_KEY = 'greenwave-token';
 
-export const sourceAt = async (place: SourceAddress): Promise<Source> => {
-  if (place.kind === 'city') return new CitySource(place.plan);
-  const { LiveSource } = await import('./live-source.ts');
-  return new LiveSource(place.host, place.token);
-};
+export const sourceAt = (address: SourceAddress): Source =>
+  address.kind === 'city'
+    ? new CitySource(address.plan)
+    : new LiveSource(address.host, address.token);
 
 /**
  * The live district of the page's server; without one, or when the address names a district, a

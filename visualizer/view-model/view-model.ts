@@ -6,7 +6,6 @@
  * A new moment is made at most once a frame, and only when something has changed.
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
-import type { ComponentType } from 'preact';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
 import type { DistrictView } from '../model/district-view.ts';
@@ -202,12 +201,4 @@ const isStep = (line: JournalLine): boolean => {
 
 export interface PaneProps {
   readonly model: ViewModel;
-}
-
-export interface View {
-  /** The name in links. */
-  readonly id: string;
-  readonly title: string;
-  /** Loads the pane when it is first opened, so that the page itself stays small. */
-  readonly load: () => Promise<{ Pane: ComponentType<PaneProps> }>;
 }

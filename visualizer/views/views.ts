@@ -1,18 +1,32 @@
 /**
- * The views of the page, in the order of their tabs.
+ * The views of the web UI, in the order of their tabs.
  *
- * To add a view, write `NAME/NAME.tsx` with an exported component `Pane`, and add a line here. It
- * is loaded when it is first opened. Read `model.moment` for drawings and `model.slow` for text.
- * All views share `model.selection`, and `model.pause(t)` goes to an instant. Colours are defined
- * in `style.css` alone; a canvas reads them through `elements/paint.ts`.
+ * To add a view, export a component from `NAME/NAME.tsx` and list it here. Read `model.moment` for
+ * drawings and `model.slow` for text. All views share `model.selection`, and `model.pause(t)` seeks
+ * to a time. Colours are defined only in `style.css`; a canvas reads them through
+ * `elements/paint.ts`.
  */
-import type { View } from '../view-model/view-model.ts';
+import type { ComponentType } from 'preact';
+import type { PaneProps } from '../view-model/view-model.ts';
+import { ClusterPane } from './cluster/cluster.tsx';
+import { StreetMapPane } from './map/street-map.tsx';
+import { MeasuresPane } from './measures/measures.tsx';
+import { MessagesPane } from './messages/messages.tsx';
+import { StatechartsPane } from './statecharts/statecharts.tsx';
+import { TimeSpacePane } from './time-space/time-space.tsx';
+
+interface View {
+  /** Identifies the view in URLs. */
+  readonly id: string;
+  readonly title: string;
+  readonly Pane: ComponentType<PaneProps>;
+}
 
 export const views: readonly View[] = [
-  { id: 'map', title: 'Streets', load: () => import('./map/street-map.tsx') },
-  { id: 'cluster', title: 'Cluster', load: () => import('./cluster/cluster.tsx') },
-  { id: 'time-space', title: 'Time-space', load: () => import('./time-space/time-space.tsx') },
-  { id: 'measures', title: 'Measures', load: () => import('./measures/measures.tsx') },
-  { id: 'charts', title: 'Statecharts', load: () => import('./statecharts/statecharts.tsx') },
-  { id: 'messages', title: 'Messages', load: () => import('./messages/messages.tsx') },
+  { id: 'map', title: 'Streets', Pane: StreetMapPane },
+  { id: 'cluster', title: 'Cluster', Pane: ClusterPane },
+  { id: 'time-space', title: 'Time-space', Pane: TimeSpacePane },
+  { id: 'measures', title: 'Measures', Pane: MeasuresPane },
+  { id: 'charts', title: 'Statecharts', Pane: StatechartsPane },
+  { id: 'messages', title: 'Messages', Pane: MessagesPane },
 ];

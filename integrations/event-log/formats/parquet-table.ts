@@ -18,7 +18,7 @@ export async function* readParquet<Column extends string>(
   source: LogSource,
   { names, required }: Wanted<Column>,
 ): AsyncGenerator<RowGroup<Column>> {
-  // Most logs are in other formats, which then need not wait for this module.
+  // Loaded on demand: most logs are not Parquet, and users would notice the time it takes to load.
   const { parquetMetadataAsync, parquetRead, parquetSchema } = await import('hyparquet');
   const compressors = await source.codecs?.();
   const metadata = await whole(source, () => parquetMetadataAsync(source));

@@ -269,7 +269,6 @@ test('greenwave watch shows a district that others run, and cannot change it', a
   const url = await watch.until('the page', () => /shown at (\S+)/.exec(watch.stdout)?.[1]);
   const { page, troubles } = await open(stage.browser, url);
   expect(await leaderShown(page)).toBe(leader);
-  // The map is loaded after the rest of the page.
   await expect.poll(() => intersectionsShown(page), { timeout: 20_000 }).toHaveLength(3);
   await page.getByText('Read only: greenwave watch only watches').waitFor();
   await page.keyboard.press('2');

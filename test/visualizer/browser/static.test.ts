@@ -8,8 +8,11 @@ import {
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
 import { intersectionsShown, leaderShown, open, rewindTo, Stage } from './chromium.ts';
 
-/** Everything that is loaded until a city runs, gzipped. In bytes. */
-const PAGE_BYTES_MAX = 159_000;
+/**
+ * Limit on the gzipped size of everything that loads until the simulation runs. It is meant to catch
+ * accidents, such as ELK in the main bundle. Raise it if it gets in the way of clear code.
+ */
+const PAGE_BYTES_MAX = 480_000;
 
 const stage = new Stage();
 
@@ -83,16 +86,12 @@ test('the map follows the city: its signals become green', async () => {
   expect(troubles).toEqual([]);
 }, 60_000);
 
-test('a page that cannot load what it needs says so', async () => {
-  const page = await stage.browser.newPage();
-  await page.route('**/live-source*.js', (route) => route.abort());
-  await page.route(stage.url, async (route) => {
-    const served = await (await route.fetch()).text();
-    const live = '<head><meta name="greenwave" content="live">';
-    await route.fulfill({ contentType: 'text/html', body: served.replace('<head>', live) });
-  });
+test('the web UI shows an error if the simulation worker cannot be loaded', async () => {
+  const context = await stage.browser.newContext();
+  await context.route('**/city-worker*.js', (route) => route.abort());
+  const page = await context.newPage();
   await page.goto(stage.url);
-  await page.getByText('A part of the page could not be loaded.').waitFor();
+  expect(await page.getByRole('alert').innerText()).toContain('its worker could not be loaded');
 }, 60_000);
 
 test('a link opens the same moment, with all actions before it', {

@@ -9,7 +9,7 @@ import { LogTable } from './log-table.tsx';
 import { NodeTable } from './node-table.tsx';
 import { NoteList } from './note-list.tsx';
 
-export const Pane = ({ model }: PaneProps) => {
+export const ClusterPane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   if (!moment) return <p class="empty">No data yet.</p>;
   return (

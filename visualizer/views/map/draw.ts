@@ -16,11 +16,12 @@ import {
 } from '../../model/geometry.ts';
 import { lampsOf } from '../../model/inferred-lamps.ts';
 import type { Moment, Selection } from '../../view-model/view-model.ts';
+import { drawCuts } from './cuts.ts';
 import { drawLamp, isOn, lampColour } from './lamp-shape.ts';
 import { drawMessages } from './messages.ts';
-import type { Overlays } from './overlays.ts';
 import type { Scene } from './scene.ts';
 import { drawStreets } from './streets.ts';
+import { drawTraffic } from './traffic.ts';
 
 export interface Look {
   readonly scene: Scene;
@@ -33,8 +34,6 @@ export interface Look {
   readonly line: readonly [Vector, Vector] | undefined;
   /** For flashing lamps. */
   readonly nowMs: number;
-  /** What is shown only at times, once it is loaded. */
-  readonly overlays: Overlays | undefined;
 }
 
 /** The sizes of things at this zoom. In pixels. */
@@ -64,10 +63,10 @@ export const draw = (context: CanvasRenderingContext2D, look: Look): void => {
   context.fillStyle = paint.ground;
   context.fillRect(0, 0, size.width, size.height);
   drawStreets(context, look, measures);
-  look.overlays?.drawTraffic(context, look, measures);
+  drawTraffic(context, look, measures);
   drawMessages(context, look);
   for (const crossing of scene.crossings) drawHeads(context, look, measures, crossing);
-  look.overlays?.drawCuts(context, look, measures.radius);
+  drawCuts(context, look, measures.radius);
   const leader = leaderOf(moment.district)?.node;
   for (const crossing of scene.crossings) drawNames(context, look, measures, { crossing, leader });
   if (look.line) drawLine(context, look.line, paint);

@@ -15,7 +15,7 @@ import type { ViewModel } from '../../view-model/view-model.ts';
 import { fitted, panned, zoomed } from './camera.ts';
 import { draw, measuresOf } from './draw.ts';
 import { isOn } from './lamp-shape.ts';
-import type { Overlays } from './overlays.ts';
+import { sidesOf } from './partition-line.ts';
 import { type Scene, sceneOf } from './scene.ts';
 import { edgeOf } from './streets.ts';
 
@@ -36,7 +36,6 @@ export class MapSession {
   #isFitted = true;
   #isStale = true;
   #wasOn = true;
-  #overlays: Overlays | undefined;
   #line: readonly [Vector, Vector] | undefined;
   #isLining = false;
 
@@ -92,7 +91,7 @@ export class MapSession {
       pan: (dx, dy) => this.#move(panned(this.#camera, dx, dy)),
       zoom: (times, at) => this.zoom(times, at),
       click: (at) => this.#select(this.#crossingAt(at)),
-      line: (line, isDone) => void this.#drawLine(line, isDone),
+      line: (line, isDone) => this.#drawLine(line, isDone),
     });
     this.#stops.push(() => gestures.close());
     const resized = new ResizeObserver(() => this.#resize());
@@ -156,9 +155,6 @@ export class MapSession {
     if (!this.#isStale && !(isTurned && flashes())) return;
     this.#isStale = false;
     this.#wasOn = isOn(nowMs);
-    const { traffic, network } = district;
-    const isHurt = network.sides.length + network.cuts.length + network.slow.length > 0;
-    if (traffic || isHurt || network.lossRatio > 0) void this.#loadOverlays();
     if (district.streets !== this.#streets) {
       this.#streets = district.streets;
       this.#scene = sceneOf(district.streets);
@@ -181,16 +177,7 @@ export class MapSession {
       selection: this.#model.selection.value,
       line: this.#line,
       nowMs,
-      overlays: this.#overlays,
     });
-  }
-
-  async #loadOverlays(): Promise<Overlays> {
-    if (this.#overlays) return this.#overlays;
-    const { overlays } = await import('./overlays.ts');
-    this.#overlays = overlays;
-    this.#isStale = true;
-    return overlays;
   }
 
   #move(camera: Camera): void {
@@ -199,12 +186,11 @@ export class MapSession {
     this.#isStale = true;
   }
 
-  async #drawLine(line: readonly [Vector, Vector], isDone: boolean): Promise<void> {
+  #drawLine(line: readonly [Vector, Vector], isDone: boolean): void {
     this.#line = line;
     this.#isStale = true;
     if (!isDone) return;
     this.#endLine();
-    const { sidesOf } = await this.#loadOverlays();
     const sides = sidesOf(this.#scene, { camera: this.#camera, size: this.#size }, line);
     if (sides.every((side) => side.length > 0)) {
       void this.#model.act({ kind: 'partition', sides }, 'The network is partitioned.');

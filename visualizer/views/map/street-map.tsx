@@ -2,25 +2,16 @@
  * The street map: a canvas that is redrawn for every moment and controlled by pointer, wheel, touch
  * and keys. A text alternative for screen readers stands beside it.
  */
-import { signal } from '@preact/signals';
-import type { ComponentType } from 'preact';
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Icon } from '../../elements/icon.tsx';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { MapLegend } from './legend.tsx';
 import { MapSession } from './session.ts';
 import { MapText } from './text-alternative.tsx';
+import { TrafficPanel } from './traffic-panel.tsx';
 import './traffic.css';
 
-/** It is loaded when there is traffic. */
-const trafficPanel = signal<ComponentType<PaneProps> | undefined>(undefined);
-
-const loadTrafficPanel = async (): Promise<void> => {
-  const { TrafficPanel } = await import('./traffic-panel.tsx');
-  trafficPanel.value = TrafficPanel;
-};
-
-export const Pane = ({ model }: PaneProps) => {
+export const StreetMapPane = ({ model }: PaneProps) => {
   const canvas = useRef<HTMLCanvasElement>(null);
   const session = useRef<MapSession>(null);
   // A layout effect, so that key presses work as soon as the map is visible.
@@ -30,11 +21,6 @@ export const Pane = ({ model }: PaneProps) => {
     session.current = opened;
     return () => opened.close();
   }, [model]);
-  const hasTraffic = model.slow.value?.district.traffic !== undefined;
-  useEffect(() => {
-    if (hasTraffic) void loadTrafficPanel();
-  }, [hasTraffic]);
-  const Traffic = trafficPanel.value;
   const tool = (act: (session: MapSession) => void) => () =>
     session.current && act(session.current);
   return (
@@ -46,7 +32,7 @@ export const Pane = ({ model }: PaneProps) => {
       />
       <MapText model={model} />
       <MapLegend model={model} />
-      {Traffic && <Traffic model={model} />}
+      <TrafficPanel model={model} />
       <div class="map-tools" role="toolbar" aria-label="Map">
         <button
           type="button"

@@ -23,7 +23,7 @@ const STEP_MS = 1000;
 /** A log may date the reason so long before the end. In milliseconds. */
 const LOGGED_MS = 1000;
 
-export const Pane = ({ model }: PaneProps) => {
+export const MeasuresPane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   const [minutes, setMinutes] = useState<number>(MINUTES[1]);
   if (!moment) return <p class="empty">No data yet.</p>;

@@ -33,7 +33,7 @@ const ROUTINE: readonly string[] = [
 const hidden = signal<ReadonlySet<string>>(new Set(ROUTINE));
 const chosen = signal<string | undefined>(undefined);
 
-export const Pane = ({ model }: PaneProps) => {
+export const MessagesPane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   if (!moment) return <p class="empty">No data yet.</p>;
   const key = chosen.value;

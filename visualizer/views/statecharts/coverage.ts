@@ -1,9 +1,7 @@
-/**
- * Which parts of each chart the generated tests cover, as `npm run generate` wrote it. It is loaded
- * when somebody asks for it.
- */
+/** The parts of each chart that the generated tests cover. `npm run generate` writes the data. */
 import { transitionName } from '../../../simulation/test-generator/chart-elements.ts';
 import type { Chart, ChartTransition } from './chart.ts';
+import coverageFile from './coverage.json' with { type: 'json' };
 
 /** The coverage of one machine in the file. */
 export interface CoverageTold {
@@ -29,10 +27,7 @@ export interface Covered {
   readonly transitions: ReadonlyMap<ChartTransition, Standing>;
 }
 
-export const loadCoverage = async (): Promise<readonly CoverageTold[]> => {
-  const { default: told } = await import('./coverage.json', { with: { type: 'json' } });
-  return told as unknown as readonly CoverageTold[];
-};
+export const machineCoverage: readonly CoverageTold[] = coverageFile;
 
 const standingOf = ({ counts, uncovered }: CoverageTold, name: string): Standing => {
   const missed = uncovered.find((place) => place.name === name);

@@ -1,7 +1,8 @@
 /**
- * Computes the layout of a chart, across and down, and takes the one that fits better. The layout
- * engine (ELK) is several times as large as the rest of the page. So it is loaded when the first
- * chart is opened, and runs in its own worker, where it does not block the page.
+ * Lays out a chart horizontally and vertically, and picks the layout that fits the pane better.
+ *
+ * The layout engine (ELK) runs in a worker, so that it does not block the UI. The worker is loaded
+ * only when the first chart is opened, because users would notice its 1.6 MB at startup.
  */
 import ElkEngine, {
   type ELK,

@@ -12,7 +12,7 @@ import { charts } from './all-charts.ts';
 import { Canvas } from './canvas.tsx';
 import type { Chart } from './chart.ts';
 import { Choice } from './choice.tsx';
-import { type CoverageTold, coverageIn, loadCoverage } from './coverage.ts';
+import { coverageIn, machineCoverage } from './coverage.ts';
 import { CoverageFacts } from './coverage-facts.tsx';
 import { Facts } from './facts.tsx';
 import { valueText } from './implementation-names.ts';
@@ -27,15 +27,14 @@ const chosen = signal(FIRST);
 const isFull = signal(true);
 const isCovered = signal(false);
 
-export const Pane = ({ model }: PaneProps) => {
+export const StatechartsPane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   const chart = charts.find(({ name }) => name === chosen.value) ?? charts[0];
-  const told = useCoverage(isCovered.value);
   if (!moment || !chart) return <p class="empty">No data yet.</p>;
   const node = nodeLookedAt(moment, model.selection.value.node);
   const value = moment.district.nodes.get(node)?.machines[chart.name];
   const step = lastStepOf(chart, node, moment);
-  const covered = told && coverageIn(chart, told);
+  const covered = isCovered.value ? coverageIn(chart, machineCoverage) : undefined;
   const title = `${chart.name} of ${node}: ${valueText(value) || 'not running'}`;
   return (
     <div class="charts">
@@ -79,16 +78,6 @@ export const Pane = ({ model }: PaneProps) => {
       </LaidOut>
     </div>
   );
-};
-
-/** Loads the coverage when it is first asked for. */
-const useCoverage = (isAsked: boolean): readonly CoverageTold[] | undefined => {
-  const [told, setTold] = useState<readonly CoverageTold[]>();
-  useEffect(() => {
-    // Without coverage, the chart is drawn as usual.
-    if (isAsked && !told) loadCoverage().then(setTold, () => {});
-  }, [isAsked]);
-  return isAsked ? told : undefined;
 };
 
 /** The selected node, or the leader, or the first node. */

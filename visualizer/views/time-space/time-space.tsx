@@ -17,7 +17,7 @@ import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
 
 const CYCLES = [2, 3] as const;
 
-export const Pane = ({ model }: PaneProps) => {
+export const TimeSpacePane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   const streets = moment?.district.streets;
   const corridors = useMemo(() => (streets ? corridorsOf(streets) : []), [streets]);
