@@ -2,7 +2,7 @@
  * The package as users get it: packed, installed in a project without a network, compiled against
  * its types, and run with custom lamps.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,13 +11,15 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { blocksOf } from '../docs/blocks.ts';
+import { libraryExamples } from '../docs/library-examples.ts';
 import { discoveryPort } from './processes.ts';
 
 const ROOT = new URL('../..', import.meta.url).pathname;
 /**
- * The size of the tarball. Most of it lays out statecharts in the page, and a quarter is pictures.
+ * Limit on the size of the tarball. It is meant to catch files that are packed by accident. Raise it
+ * if it gets in the way.
  */
-const PACKED_BYTES_MAX = 2_500_000;
+const PACKED_BYTES_MAX = 7_500_000;
 
 interface Packed {
   readonly filename: string;
@@ -44,19 +46,20 @@ beforeAll(() => {
   const wanted = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(mine);
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
   run('npm', [...install, `./${packed.filename}`, ...wanted]);
-  const [city = '', parts = '', machines = ''] = blocksOf('docs/library.md', 'ts');
   const [readme = ''] = blocksOf('README.md', 'ts');
-  for (const [name, text] of Object.entries({ readme, city, parts, machines })) {
-    writeFileSync(join(project, `page-${name}.ts`), text);
+  for (const { name, source } of [{ name: 'readme', source: readme }, ...libraryExamples]) {
+    writeFileSync(join(project, `${name}.ts`), source);
   }
 }, 60_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 test('the package contains what runs: no tests, no benchmarks, and no source maps without their sources', () => {
   const paths = packed.files.map(({ path }) => path);
-  const strange = /^(test|bench|node_modules|\.)|^dist\/(bench|test)\/|\.map$|(?<!\.d)\.ts$/;
-  const examples = /^docs\/example\//;
-  expect(paths.filter((path) => strange.test(path) && !examples.test(path))).toEqual([]);
+  const unwanted =
+    /^(test|tools|node_modules)\/|^\.|^dist\/(cli|code-cache|test|tools|visualizer)\/|\.map$/;
+  expect(paths.filter((path) => unwanted.test(path))).toEqual([]);
+  const sources = paths.filter((path) => /(?<!\.d)\.tsx?$/.test(path));
+  expect(sources.filter((path) => !path.startsWith('examples/'))).toEqual([]);
   for (const path of [
     'README.md',
     'LICENSE',
@@ -66,17 +69,47 @@ test('the package contains what runs: no tests, no benchmarks, and no source map
     'dist/index.js',
     'dist/index.d.ts',
     'dist/bin/greenwave.js',
+    'dist/bin/io-program.js',
+    'dist/runtime/io/io-program.js',
+    'dist/page/index.html',
+    'dist/page/centre.html',
     'protocol/schema/district.json',
+    'docs/metrics/alerts.yml',
+    'docs/metrics/dashboard.json',
     'docs/operations.md',
     'examples/project/node.ts',
     'systemd/greenwave-lamps@.service',
+    'systemd/greenwave-metrics@.service',
     'systemd/greenwave-node@.service',
+    'systemd/greenwave-rsmp@.service',
     'container/Dockerfile',
     'container/compose.yaml',
   ]) {
     expect(paths).toContain(path);
   }
   expect(packed.size).toBeLessThan(PACKED_BYTES_MAX);
+});
+
+test('every file that `exports` names is in the package', () => {
+  const paths = packed.files.map(({ path }) => `./${path}`);
+  const targets = Object.values<string | Record<string, string>>(manifest.exports)
+    .flatMap((target) => (typeof target === 'string' ? [target] : Object.values(target)))
+    .filter((target) => !target.includes('*'));
+  expect(targets).toContain('./dist/index.d.ts');
+  expect(targets.filter((target) => !paths.includes(target))).toEqual([]);
+});
+
+test('a program type-checks with plain tsc, without a `types` option', () => {
+  writeFileSync(
+    join(project, 'main.mts'),
+    "import { lan } from 'greenwave';\nconsole.log(lan());\n",
+  );
+  const options = ['--ignoreConfig', '--strict', '--module', 'nodenext', '--noEmit'];
+  const { stdout, status } = spawnSync('node_modules/.bin/tsc', [...options, 'main.mts'], {
+    cwd: project,
+    encoding: 'utf8',
+  });
+  expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
 });
 
 test('the example compiles against the types of the package, and its simulated city is safe', () => {
@@ -91,7 +124,7 @@ test('the commands and the exported files are there', () => {
   const look = `
     const files = ['districts/arterial.json', 'schema/district.json', 'package.json'];
     for (const file of files) console.log(import.meta.resolve('greenwave/' + file));
-    await import('greenwave/dist/bin/level-store.js').catch(({ code }) => console.log(code));`;
+    await import('greenwave/dist/runtime/store/level-store.js').catch(({ code }) => console.log(code));`;
   const said = run('node', ['--input-type=module', '--eval', look]).trim().split('\n');
   expect(said).toHaveLength(4);
   expect(said[1]).toMatch(/protocol\/schema\/district\.json$/);
@@ -112,7 +145,7 @@ const start = (program: string, home: string) => {
     said += bytes;
   });
   onTestFinished(() => void child.kill('SIGKILL'));
-  const ended = once(child, 'exit').then(([code]) => code as number | null);
+  const ended = once(child, 'close').then(([code]) => code as number | null);
   return {
     ended,
     said: () => said,
@@ -143,8 +176,7 @@ const lampsIn = (said: string): Record<string, Lamp>[] =>
     Object.fromEntries(heads.split(', ').map((head) => head.split(' ') as [string, Lamp])),
   );
 
-/** The example's node and its lamps, each a program. */
-const playExample = async () => {
+test('the node of the example project runs its stages on the custom lamp driver', async () => {
   const folder = home('embedded', 15);
   const lamps = start('lamps', folder);
   await lamps.says('x1: every bulb follows');
@@ -161,34 +193,28 @@ const playExample = async () => {
     ({ NS, EW, walk }) => EW === 'green' && (NS !== 'red' || walk !== 'red'),
   );
   expect(lit).toEqual([]);
-};
+});
 
-/**
- * The programs in the README and docs/library.md: a vote, a city with a node, and a list of
- * machines.
- */
-const playPages = async () => {
-  const folder = home('pages', 14);
-  const readme = start('page-readme', folder);
+test("the README's example steps the election machine", async () => {
+  const readme = start('readme', project);
   expect(await readme.ended, readme.said()).toBe(0);
   expect(readme.said()).toMatch(/^\{ follower: 'voting' \}\n[\s\S]*storage.write/);
-  const city = start('page-city', folder);
-  expect(await city.ended, city.said()).toBe(0);
-  expect(city.said()).toBe('0 rules broken in a minute\n');
-  const machines = start('page-machines', folder);
-  expect(await machines.ended, machines.said()).toBe(0);
-  expect(machines.said()).toMatch(/'election'[\s\S]*'election.claim'/);
-};
-
-/** A node made of its parts, with lamps without a driver. */
-const playParts = async () => {
-  const parts = start('page-parts', home('parts', 13));
-  await parts.says('n1 leads');
-  await parts.says('NS green\n');
-  expect(await parts.ended, parts.said()).toBe(0);
-  expect(parts.said()).toMatch(/NS green\n(.*\n)*NS amber\n(.*\n)*NS red\n/);
-};
-
-test("nodes in users' programs run their stages on custom lamps, as the pages show", async () => {
-  await Promise.all([playExample(), playPages(), playParts()]);
 });
+
+/** The programs of the example project that must run beside an example of docs/library.md. */
+const PREREQUISITES: Readonly<Record<string, readonly string[]>> = {
+  'Run a node': ['lamps'],
+  'Query all nodes': ['lamps', 'node'],
+};
+
+test.each(libraryExamples.map((example, index) => ({ ...example, index })))(
+  'the example $title of docs/library.md prints the documented output',
+  async ({ title, name, output, index }) => {
+    const folder = home(name, index);
+    const prerequisites = (PREREQUISITES[title] ?? []).map((program) => start(program, folder));
+    const example = start(name, folder);
+    expect(await example.ended, example.said()).toBe(0);
+    expect(example.said()).toBe(output);
+    for (const program of prerequisites.toReversed()) await program.stop();
+  },
+);

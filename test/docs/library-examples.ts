@@ -1,0 +1,26 @@
+/** Extracts the example programs of docs/library.md, each with its documented output. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../source-text.ts';
+
+export interface LibraryExample {
+  /** The heading of the example's section. */
+  readonly title: string;
+  /** The heading in kebab case, for use as a file name. */
+  readonly name: string;
+  readonly source: string;
+  readonly output: string;
+}
+
+export const libraryPage = readFileSync(join(ROOT, 'docs/library.md'), 'utf8');
+
+/** A section has one example: a `ts` block that is directly followed by a `text` block. */
+export const libraryExamples: readonly LibraryExample[] = libraryPage
+  .split(/^## /m)
+  .flatMap((section) => {
+    const [title = ''] = section.split('\n');
+    const [, source, output] =
+      /^```ts\n([\s\S]*?)^```\n\n```text\n([\s\S]*?)^```$/m.exec(section) ?? [];
+    if (source === undefined || output === undefined) return [];
+    return [{ title, name: title.toLowerCase().replaceAll(' ', '-'), source, output }];
+  });

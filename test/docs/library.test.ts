@@ -1,0 +1,46 @@
+/**
+ * Checks that the docs show no library call outside the programs that `test/e2e/package.test.ts`
+ * compiles and runs against the installed package.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import * as library from '../../index.ts';
+import { ROOT } from '../source-text.ts';
+import { blocksOf } from './blocks.ts';
+import { libraryExamples, libraryPage } from './library-examples.ts';
+
+const projectSources = readdirSync(join(ROOT, 'examples/project'))
+  .filter((file) => file.endsWith('.ts'))
+  .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
+const testedSources = [...libraryExamples.map(({ source }) => source), ...projectSources];
+
+/** The example of compiled-machines.md is tested with the stepper. */
+const pages = readdirSync(join(ROOT, 'docs'))
+  .filter((file) => file.endsWith('.md') && file !== 'compiled-machines.md')
+  .map((file) => `docs/${file}`);
+
+test("every code block that imports 'greenwave' is a tested program", () => {
+  const blocks = pages
+    .flatMap((page) => blocksOf(page, '(?:ts|js)'))
+    .filter((block) => block.includes("from 'greenwave'"));
+  expect(blocks.length).toBeGreaterThan(8);
+  expect(blocks.filter((block) => !testedSources.includes(block))).toEqual([]);
+});
+
+test('every code block of library.md is a tested program', () => {
+  expect(blocksOf('docs/library.md', '(?:ts|js)')).toEqual(
+    libraryExamples.map(({ source }) => source),
+  );
+});
+
+test('every export and method that library.md mentions is used in a tested program', () => {
+  const prose = libraryPage.replace(/^```[\s\S]*?^```$/gm, '');
+  const spans = [...prose.matchAll(/`([^`]+)`/g)].map(([, span = '']) => span);
+  const exported = spans.filter((span) => Object.hasOwn(library, span));
+  const calls = spans.flatMap((span) => span.match(/\.?\w+\(/g) ?? []);
+  expect(exported).toContain('runLamps');
+  expect(calls).toContain('.survey(');
+  const code = testedSources.join('\n').replace(/^import [^;]*;$/gm, '');
+  expect([...exported, ...calls].filter((name) => !code.includes(name))).toEqual([]);
+});
