@@ -6,7 +6,7 @@ import { ROOT } from '../source-text.ts';
 
 /** What package.json packs. Sources are not packed, so pages name them as code and not as links. */
 const PACKED =
-  /^(README|CHANGELOG|CONTRIBUTING|LICENSE)|^(docs|districts|systemd|protocol\/schema)(\/|$)/;
+  /^(README|CHANGELOG|CONTRIBUTING|LICENSE)|^(docs|districts|examples|systemd|protocol\/schema)(\/|$)/;
 
 const pages = [
   ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
