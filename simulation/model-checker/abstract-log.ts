@@ -1,28 +1,29 @@
 /**
- * A replicated log outside the nodes of a model. Entries are committed in one order, and each node
- * learns them at any later moment. A model with such a log needs no replicas and no elections,
- * whose safety the other models check, and their messages cost it no states.
+ * An abstraction of the replicated log that is held outside the nodes of a model. Entries are
+ * committed in a single order, and each node learns of them after an arbitrary delay. A model with
+ * an abstract log needs no replica or election machines, whose safety other models check, so their
+ * messages do not enlarge its state space.
  *
- * The abstraction must allow everything that the real log allows. A request is committed at once,
- * later or never. Committed entries only ever grow in number.
+ * The abstraction must allow every behaviour of the real log. A request is committed immediately,
+ * later or never. The list of committed entries is append-only.
  */
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { FaultKind } from './fault-budget.ts';
 import type { Transition } from './model.ts';
 import type { NodeView } from './node-model.ts';
 
-/** One possible effect of a transition on the log. */
+/** One possible effect of a transition on the abstract log. */
 export interface Outcome {
-  /** Plain data. */
+  /** The resulting log, as plain data. */
   readonly log: unknown;
-  /** The fault that it counts as, if it is one. */
+  /** The kind of fault that this outcome charges to the fault budget, or null. */
   readonly fault: FaultKind | null;
 }
 
-/** The greatest number of outcomes that a move can encode. */
+/** Maximum number of outcomes per transition that the move encoding supports. */
 export const OUTCOMES_MAX = 3;
 
-/** An event that a node can learn from the log now. */
+/** An event that the abstract log can deliver to a node in the current state. */
 export interface Offer {
   readonly event: Emitted;
   readonly fault: FaultKind | null;
@@ -30,16 +31,22 @@ export interface Offer {
 
 export interface AbstractLog {
   readonly initial: unknown;
-  /** Whether an event on a node's bus can affect the log. */
+  /** Returns true if an event on a node's bus can affect the abstract log. */
   readonly isRelevant: (event: BusEvent, node: string) => boolean;
   /**
-   * The possible outcomes of a node's transition, the one without faults first. At most
-   * `OUTCOMES_MAX`.
+   * Returns the possible outcomes of a node's transition, the fault-free outcome first. There are
+   * at most `OUTCOMES_MAX`.
    */
   readonly outcomes: (log: unknown, transition: Transition) => readonly Outcome[];
-  /** What happens to the log by itself: requests in flight arrive. */
+  /**
+   * Returns the outcomes of the log's own transitions, in each of which one in-flight request
+   * arrives.
+   */
   readonly arrivals: (log: unknown) => readonly Outcome[];
   readonly offers: (log: unknown, view: NodeView) => readonly Offer[];
-  /** How far a node knows the log. Nodes with equal positions get equal offers. */
+  /**
+   * Returns a key for the node's position in the log. Nodes at equal positions are offered the same
+   * events.
+   */
   readonly positionOf: (view: NodeView) => string;
 }

@@ -1,26 +1,33 @@
 /**
- * Explores every state of a model breadth first, as stateright's `BfsChecker` and TLC do, so that
- * the first violation is found by a shortest path.
+ * Explores the state space of a model breadth first, like TLC and stateright's `BfsChecker`, so
+ * that the first violation found has a shortest counterexample.
  *
- * A state is a row of 32-bit words, and the order of discovery serves as the queue. Only the parent
- * of each state is stored. The moves of a counterexample are found by expanding the states on its
- * path again.
+ * A state is a vector of 32-bit words, and the state table, in order of discovery, also serves as
+ * the queue. Only the predecessor of each state is stored. The moves (transition labels) of a
+ * counterexample are reconstructed by expanding the states on its path again.
  */
 import { StateTable } from './state-table.ts';
 
-/** `next` is only valid during the call. `wrong` describes the violation, if the move is one. */
+/**
+ * Callback for each successor state. `next` is valid only during the call. `violation` is set if
+ * the transition violates a property.
+ */
 export type Visit = (next: Int32Array, move: number, wrong: string | undefined) => void;
 
-/** A model that can be searched. Only the model knows what its move numbers mean. */
+/** A transition system that the search can explore. Its move numbers are opaque to the search. */
 export interface Searchable {
-  /** The number of words in a state. */
+  /** Length of the state vector, in 32-bit words. */
   readonly width: number;
   readonly initial: Int32Array;
   /**
-   * Calls `visit` for each state that is one move away. Returns how many moves the bounds cut off.
+   * Calls `visit` for each successor state. Returns the number of transitions that the bounds
+   * pruned.
    */
   expand(state: Int32Array, visit: Visit): number;
-  /** Describes the violation in a state, if there is one. Called once for each state. */
+  /**
+   * Checks the invariant and returns a description of the violation, if any. Called once per
+   * distinct state.
+   */
   wrongWith(state: Int32Array): string | undefined;
 }
 
@@ -31,18 +38,21 @@ export interface Progress {
 }
 
 export interface SearchResult extends Progress {
-  /** `exhausted`: every state within the bounds was visited. `capped`: there are more states. */
+  /**
+   * `exhausted`: every state within the bounds was visited. `capped`: the search stopped at the
+   * state limit.
+   */
   readonly verdict: 'exhausted' | 'violated' | 'capped';
-  /** The number of moves that the bounds cut off. */
+  /** Number of transitions that the bounds pruned. */
   readonly cut: number;
   readonly wrong?: string;
-  /** The moves that lead to the violation. */
+  /** The counterexample: the moves from the initial state to the violation. */
   readonly moves: readonly number[];
 }
 
 export interface ExploreOptions {
   readonly statesMax?: number;
-  /** Called after each depth. */
+  /** Called after each level of the breadth-first search. */
   readonly progress?: (progress: Progress) => void;
 }
 
@@ -115,7 +125,7 @@ class Search {
     if (text !== undefined && !this.#wrong) this.#wrong = { text, from: id };
   }
 
-  /** Follows the path from the initial state again to find the move behind each step. */
+  /** Reconstructs the moves of a counterexample by expanding the states on its path again. */
   #movesTo({ from, move }: { readonly from: number; readonly move?: number }): number[] {
     const path: number[] = [];
     for (let id = from; id > 0; id = this.#parents[id] as number) path.unshift(id);

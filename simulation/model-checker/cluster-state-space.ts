@@ -1,13 +1,14 @@
 /**
- * The state space of a whole cluster: each node as a pure function (`node-model.ts`), a bag of
- * envelopes in flight, and a bounded number of faults.
+ * The state space of a cluster. A global state consists of the local state of each node
+ * (`node-model.ts`), a bag (multiset) of in-flight messages, and the remaining fault budget.
  *
- * An envelope in the bag can arrive now, later or never. The network therefore reorders and loses
- * messages without moves of its own. An envelope for a node that is down waits for it, which is one
- * more delay.
+ * A message in the bag can be delivered now, later or never, so reordering and message loss need no
+ * transitions of their own. A message for a node that is down stays in the bag, which is equivalent
+ * to a longer delay.
  *
  * There is no symmetry reduction. The machines break ties by node id, in the order of voters and in
- * every sorted list, so states that differ only by names can behave differently.
+ * every sorted list, so states that differ only by a permutation of node ids can behave
+ * differently.
  */
 
 import { canonicalText } from '../canonical-text.ts';
@@ -26,10 +27,13 @@ import { Bag, type Layout, layoutOf } from './state-encoding.ts';
 import { findRepresentatives } from './state-merging.ts';
 
 /**
- * What kind of move it is. `act`: a node does something by itself or receives an envelope, which
- * leaves the bag. `keep`: the envelope is received and stays in the bag. `drop`: it is lost.
- * `arrive`: a request reaches the abstract log. `second` to `keepThird` choose another outcome in
- * the abstract log.
+ * The kinds of move (transition of the global state):
+ * - `act`: a node takes a local step, or receives a message, which is removed from the bag.
+ * - `keep`: a message is delivered and also stays in the bag (duplication).
+ * - `drop`: a message is lost.
+ * - `tick`: all clocks advance.
+ * - `arrive`: a request reaches the abstract log.
+ * - `second` to `keepThird`: like `act` and `keep`, with another outcome in the abstract log.
  */
 const moveKinds = [
   ...(['act', 'keep', 'drop', 'tick', 'arrive'] as const),
@@ -49,33 +53,36 @@ const [CRASHES, DROPS, DUPLICATES, TIMEOUTS, STALLS, TICKS] = [
 ];
 const nothing: readonly number[] = [];
 
-/** A move with its details. */
+/** A decoded transition of the global state. */
 export interface Move {
   readonly node: string;
   readonly kind: (typeof moveKinds)[number];
   readonly stimulus: Stimulus;
-  /** What the node did. */
+  /** The result of the node's local transition. */
   readonly result: Result;
-  /** What each clock gains in a tick. The other fields then describe the first node. */
+  /**
+   * The amount by which each clock advances in a tick. For a tick, the other fields describe the
+   * first node.
+   */
   readonly advances: readonly number[];
 }
 
-/** The number of a history, or of an abstract log, after a transition. */
+/** The interned id of the history, or of the abstract log, after a transition. */
 interface NumberedOutcome {
   readonly number: number;
   readonly wrong: string | undefined;
-  /** The fault that it counts as, or -1. */
+  /** Index of the fault kind that this outcome charges to the fault budget, or -1. */
   readonly fault: number;
 }
 
-/** A move that may be possible in a state. */
+/** A candidate transition, which may or may not be enabled in the current state. */
 interface Attempt {
   readonly node: number;
   readonly stimulus: number;
   readonly kind: number;
-  /** The fault budget after the move, or -1 when the budget does not allow it. */
+  /** The fault budget after the transition, or -1 if the budget does not allow the transition. */
   readonly budget: number;
-  /** The position of the envelope in the state, or -1. */
+  /** Index of the delivered message in the state vector, or -1. */
   readonly position: number;
 }
 
@@ -83,14 +90,16 @@ export class StateSpace implements Searchable {
   readonly model: Model;
   readonly width: number;
   readonly initial: Int32Array;
-  /** Which of the model's `sometimes` properties were reached. */
+  /** Names of the model's reachability properties (`sometimes`) that the search has satisfied. */
   readonly reached = new Set<string>();
   readonly transitions: NodeTransitions;
   readonly #layout: Layout;
   readonly #bag: Bag;
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
-  /** For each fault budget: which faults that affect relevance are left. */
+  /**
+   * For each fault budget, a bit mask of the remaining fault kinds that affect message relevance.
+   */
   readonly #faultsLeft: Int32Array;
   readonly #relevance: MessageRelevance | undefined;
   readonly #histories = new Interner<History>();
@@ -129,7 +138,9 @@ export class StateSpace implements Searchable {
       : this.#historyNumber(opening.history);
     const start = { budget: this.#budget.whole, out: -1, envelopes };
     if (!this.#fill(this.#next, start))
-      throw new Error(`${model.name} starts with more envelopes than its bounds allow`);
+      throw new Error(
+        `model ${model.name} starts with more in-flight messages than its bounds allow`,
+      );
     this.initial = this.#next.slice();
   }
 
@@ -159,12 +170,12 @@ export class StateSpace implements Searchable {
     return wrong;
   }
 
-  /** The nodes of a state, for inspection. */
+  /** Returns a view of each node in a global state, for inspection. */
   views(state: Int32Array): NodeView[] {
     return [...state.subarray(0, this.#layout.nodes)].map((local) => this.transitions.view(local));
   }
 
-  /** The details of a move from a state, and the next state. */
+  /** Decodes a move from a state, and returns its details and the successor state. */
   describe(state: Int32Array, move: number): { readonly details: Move; readonly next: Int32Array } {
     const node = move % NODES_MAX;
     const stimulus = Math.floor(move / NODES_MAX / MOVE_KINDS_MAX);
@@ -187,12 +198,12 @@ export class StateSpace implements Searchable {
   }
 
   /**
-   * Merges equivalent node states and computes which messages are relevant. Skipped when that takes
-   * too many steps.
+   * Merges equivalent local states and computes message relevance. Both reductions are skipped if
+   * the reachability analysis exceeds its step limit.
    */
   #reduce({ locals, envelopes }: SearchStart): MessageRelevance | undefined {
     const { reachabilityStepsMax = REACHABILITY_STEPS_MAX, abstractLog } = this.model;
-    // Nodes learn the abstract log from outside, which these reductions do not cover.
+    // The reductions do not account for the events that an abstract log delivers to the nodes.
     if (abstractLog) return undefined;
     const reachability = findReachable(
       this.transitions,
@@ -227,12 +238,14 @@ export class StateSpace implements Searchable {
     return cut;
   }
 
-  /** The budget after one more fault. A negative `fault` costs nothing. */
+  /**
+   * Returns the fault budget after one more fault. A negative `fault` leaves the budget unchanged.
+   */
   #spend(left: number, fault: number): number {
     return fault < 0 ? left : this.#budget.spend(left, fault);
   }
 
-  /** The events that a node can learn from the abstract log. */
+  /** Returns the events that the abstract log can deliver to a node. */
   #offersTo(state: Int32Array, node: number): readonly Choice[] {
     const { abstractLog } = this.model;
     if (!abstractLog) return [];
@@ -248,7 +261,7 @@ export class StateSpace implements Searchable {
     return choices;
   }
 
-  /** Requests in flight reach the abstract log. */
+  /** Generates the successor states in which an in-flight request reaches the abstract log. */
   #expandArrivals(state: Int32Array, { arrivals }: AbstractLog, visit: Visit): void {
     const log = state[this.#layout.history] as number;
     this.#arrivals[log] ??= arrivals(this.#logs.of(log)).map((outcome) =>
@@ -287,7 +300,10 @@ export class StateSpace implements Searchable {
     return cut;
   }
 
-  /** All clocks advance at once, in every allowed combination. */
+  /**
+   * Generates the successor states in which all clocks advance together, one per allowed
+   * combination of increments.
+   */
   #expandTicks(state: Int32Array, visit: Visit): void {
     const ways = this.#tickCountOf(state);
     const late = this.#stalledIn(state);
@@ -309,7 +325,10 @@ export class StateSpace implements Searchable {
     }
   }
 
-  /** Where clocks run, a node that could receive or learn something but does not is stalled too. */
+  /**
+   * Returns, for each node, whether it has a pending message or log event. With absolute clocks, a
+   * tick counts as a stall for such a node.
+   */
   #stalledIn(state: Int32Array): readonly boolean[] {
     const { setup } = this.model;
     if (!setup.time?.runs) return [];
@@ -346,7 +365,10 @@ export class StateSpace implements Searchable {
     visit(this.#next, moveOf(node, stimulus, DROP), undefined);
   }
 
-  /** Visits the states after a move. Returns false when the bounds cut the move off. */
+  /**
+   * Visits the successor states of a candidate transition. Returns false if the bounds prune the
+   * transition.
+   */
   #attempt(
     state: Int32Array,
     { node, stimulus, kind, budget, position }: Attempt,
@@ -355,7 +377,8 @@ export class StateSpace implements Searchable {
     const result = this.transitions.take(state[node] as number, stimulus);
     const out = kind === ACT ? position : -1;
     if (result.isWithin && !result.isSeen) this.#noteReached(result);
-    // A move that changes nothing and takes no envelope would only use up faults.
+    // Skip stuttering steps: a transition that changes nothing and consumes no message would only
+    // use up the fault budget.
     if (result.isIdle && out < 0 && result.wrong === undefined) return true;
     if (!result.isWithin) return false;
     const history = state[this.#layout.history] as number;
@@ -372,7 +395,10 @@ export class StateSpace implements Searchable {
     return hasRoom;
   }
 
-  /** Returns whether the bag has room for the sent envelopes. */
+  /**
+   * Builds and visits one successor state. Returns false if it is pruned because the message bag
+   * overflows.
+   */
   #reach(
     state: Int32Array,
     {
@@ -388,7 +414,7 @@ export class StateSpace implements Searchable {
     this.#next[node] = result.next;
     if (outcome) this.#next[this.#layout.history] = outcome.number;
     const wrong = result.wrong ?? outcome?.wrong;
-    // A violation is reported even when the bag has no room.
+    // A violation is reported even if the message bag overflows.
     const hasRoom = this.#fill(state, { budget, out, envelopes: result.envelopes });
     if (!hasRoom && wrong === undefined) return false;
     visit(this.#next, moveOf(node, stimulus, kind), wrong);
@@ -396,7 +422,8 @@ export class StateSpace implements Searchable {
   }
 
   /**
-   * Writes the fault budget and all envelopes that are still relevant. Returns whether they fit.
+   * Writes the fault budget and all still relevant messages into the successor state. Returns false
+   * if the message bag overflows.
    */
   #fill(
     state: Int32Array,
@@ -443,7 +470,10 @@ export class StateSpace implements Searchable {
             extendHistory(this.#histories.of(history), transition.after, transition.events),
           ),
         ];
-    if (outcomes.length > OUTCOMES_MAX) throw new Error(`a move has ${outcomes.length} outcomes`);
+    if (outcomes.length > OUTCOMES_MAX)
+      throw new Error(
+        `a transition has ${outcomes.length} outcomes, more than the move encoding supports`,
+      );
     this.#outcomes.set(key, outcomes);
     return outcomes;
   }

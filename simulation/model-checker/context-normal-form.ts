@@ -1,24 +1,27 @@
 /**
- * Brings contexts into a normal form: removes what cannot affect behaviour, so that states that
- * behave alike become equal.
+ * Normalises machine contexts by resetting dead variables, which cannot affect behaviour, so that
+ * equivalent states become equal. Each reset is sound for these reasons:
  *
  * - Timestamps are already zero, because untimed models stamp every event with zero.
- * - A ticket is compared only with unanswered tickets of the same owner. All tickets of an owner
- * can therefore be lowered by the number of answered ones. Subtracting the same number on both
- * sides changes neither `===` nor `<=`, nor the next ticket relative to them.
- * - `attempt` and `lost` only determine how long a node waits for its turn. Without time, every
- * timer may fire at any moment.
- * - The election's `followers` record who was heard from recently. Without time, the leader's
- * quorum alarm may ring at any moment. Only a handover needs more, and no model has one.
- * - A rejected poll for a term that has come is never granted late. Granted votes are counted from
- * the start in every round, because `poll`, `stand` and `claim` reset them.
- * - `openTerm` resets what a primary knows of its followers before anything reads it. Nothing reads
- * what a primary has sent once another node leads.
- * - Discovery rounds record how long ago a node was met. In the models, nodes meet again and again.
- * - Promises are counted from the start in every ballot. A tally of a ballot lower than the
- * accepted one is never read again, and a node that has a group reads none of this.
- * - `nackedAt` and `ledAt` are only compared with a timestamp to see whether some time has passed.
- * Without time it may always have passed, so they are set to "never" and "long ago".
+ * - A ticket (request number) is compared only with pending tickets of the same owner. All tickets
+ *   of an owner can therefore be reduced by the number of completed ones. Subtracting the same
+ *   number on both sides affects neither `===` nor `<=`, nor the offset of the next ticket.
+ * - The election's count of failed attempts and its last lost leader only determine how long a node
+ *   waits before it becomes a candidate. In an untimed model, every timer may fire at any time.
+ * - The election's `followers` records which followers responded recently. In an untimed model, the
+ *   leader's quorum timer may fire at any time. Only leadership transfer needs more, and no model
+ *   includes it.
+ * - A rejected pre-vote for a term that has already started is never granted later. The list of
+ *   granted votes is reset at the start of every pre-vote and vote round.
+ * - A new leader resets its follower progress before anything reads it. The `sent` index of a
+ *   former leader is never read while another node leads.
+ * - Discovery rounds record how long ago a peer was seen. The models assume that nodes keep seeing
+ *   each other.
+ * - Promises are reset for every ballot. The tally of a ballot below the accepted one is never read
+ *   again, and a node that has joined a cluster reads none of the ballot state.
+ * - `nackedAt` and `ledAt` are only compared with a timestamp to check whether an interval has
+ *   elapsed. In an untimed model it may always have elapsed, so they are set to "never" and "long
+ *   ago".
  */
 import type { Context as Election } from '../../machines/consensus/election.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
@@ -28,13 +31,13 @@ import type { Write } from '../../protocol/cluster/event.ts';
 
 export type Normalise = (context: unknown, options: NormaliseOptions) => object;
 
-/** What else the normal form depends on. */
+/** Inputs to normalisation other than the context itself. */
 export interface NormaliseOptions {
-  /** By how much tickets are lowered. */
+  /** The number to subtract from every ticket. */
   readonly answered: number;
-  /** The state as a path. */
+  /** The machine's state, as a dotted path. */
   readonly state: string;
-  /** The time on the node's clock, in models where clocks run. */
+  /** The node's clock reading, in models with absolute clocks. */
   readonly nowMs?: number;
 }
 
@@ -85,17 +88,18 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
       ...(replica.leader !== replica.id && { sent: 0 }),
     };
   },
-  // Nothing compares its tickets.
+  // The electorate's tickets are never compared, so they can be reset.
   electorate: (context) => ({ ...(context as object), ticket: 0, ledAt: 0 }),
 };
 
-/** Concerns that compare the tickets of their writes. */
+/** Machines that compare the tickets of their storage writes. */
 const NUMBERED = ['genesis', 'election', 'replica'];
 
-/** By how much the tickets of a concern can be lowered. */
+/** Returns the number that can be subtracted from all tickets of a machine. */
 export const answeredOf = (concern: string, context: unknown, writes: readonly Write[]): number => {
   if (!NUMBERED.includes(concern)) return 0;
-  // The tickets of requests are also in messages in flight, so they must stay as they are.
+  // The tickets of forwarded requests also appear in in-flight messages, so they must not be
+  // renumbered.
   if (concern === 'replica' && (context as Replica).asked.length > 0) return 0;
   const waiting = writes.filter(({ owner }) => owner === concern);
   return (waiting[0]?.ticket ?? (context as { ticket: number }).ticket + 1) - 1;

@@ -1,11 +1,12 @@
 /**
- * Draws a path through a state space as a message diagram: a column for each node, a row for each
- * move, and time running down. It is plain text without colours, so that counterexamples can be
- * stored, compared and mailed.
+ * Renders a trace as a message sequence chart, with one column per node, one row per transition,
+ * and time running downwards. The output is plain text without colours, so that counterexamples can
+ * be stored, diffed and sent by email.
  *
- *     ○──poll t2──▶   a message arrives      ○══poll t2══▶   and stays in flight too
- *     ○──poll t2──✗   it is lost             T X S W ?       a timeout, a crash, a start, a completed
- *                                                            write, a request
+ *     ○──poll t2──▶   message delivered
+ *     ○══poll t2══▶   message delivered, and a duplicate stays in flight
+ *     ○──poll t2──✗   message lost
+ *     T X S W ?       timeout, crash, start, completed write, request
  */
 
 import type { Heard } from '../../protocol/cluster/event.ts';
@@ -14,36 +15,36 @@ import type { Transition } from './model.ts';
 import type { NodeView, Stimulus } from './node-model.ts';
 
 const COLUMN_MIN = 14;
-/** Where notes start, to the right of the last node. */
+/** Distance from the last node's column to the notes, in characters. */
 const NOTE_AFTER = 4;
 const [SENDER, TO_RIGHT, TO_LEFT, LOST] = ['○', '▶', '◀', '✗'];
 const [NODE_UP, NODE_DOWN] = ['│', '┊'];
 
-/** One row: an arrow between two nodes, or a mark on one node. */
+/** One row of the chart: an arrow between two nodes, or a marker on one node. */
 interface Row {
-  /** Positions of the nodes. They are equal for what a node does by itself. */
+  /** Column indices of the sender and the receiver. They are equal for a local step. */
   readonly from: number;
   readonly to: number;
-  /** On the arrow. */
+  /** Text drawn on the arrow. */
   readonly label: string;
-  /** The head of the arrow, or the mark on the node. */
+  /** The arrowhead, or the marker on the node. */
   readonly mark: string;
   readonly shaft: string;
-  /** To the right of the columns. */
+  /** Text printed to the right of the node columns. */
   readonly note: string;
   readonly isUp: readonly boolean[];
-  /** What the clock of each node gains in a tick. */
+  /** For a tick, the amount by which each node's clock advances. */
   readonly clocks?: readonly string[];
 }
 
-/** Draws the moves from the initial state on, and the violation at their end. */
+/** Renders a trace from the initial state, followed by the violation, if any. */
 export const diagramOf = (space: StateSpace, moves: readonly number[], wrong = ''): string => {
   const { nodes } = space.model.setup;
   const rows = rowsOf(space, moves);
   const width = widthOf(rows);
   const lines = rows.map((row, k) => `${String(k + 1).padStart(4)}  ${drawn(row, width)}`);
   const head = `      ${nodes.map((node) => node.padEnd(width)).join('')}`;
-  const last = wrong === '' ? [] : ['', `wrong: ${wrong}`];
+  const last = wrong === '' ? [] : ['', `violation: ${wrong}`];
   return [head, ...lines, ...last, ''].map((line) => line.trimEnd()).join('\n');
 };
 
@@ -55,9 +56,9 @@ const rowsOf = (space: StateSpace, moves: readonly number[]): Row[] => {
     const isUp = space.views(next).map(({ local }) => local.isUp);
     state = next;
     if (details.kind === 'tick') return timeRow(details.advances, isUp);
-    if (details.kind === 'arrive') return plainRow('what was asked for arrives', isUp);
+    if (details.kind === 'arrive') return plainRow('a request reaches the log', isUp);
     const transition = space.transitions.transitionOf(details.result);
-    // Of equal envelopes, the last one is meant.
+    // If an identical message was sent several times, the row refers to the most recent send.
     const row = rowOf(space, { transition, kind: details.kind, sent });
     for (const { text } of transition.envelopes) if (details.kind !== 'drop') sent.set(text, k + 1);
     return { ...row, isUp };
@@ -76,24 +77,26 @@ const plainRow = (note: string, isUp: readonly boolean[]): Row => ({
 
 const timeRow = (advances: readonly number[], isUp: readonly boolean[]): Row => {
   const clocks = advances.map((by) => (by > 0 ? `+${by}` : ''));
-  return { ...plainRow('time passes', isUp), mark: '', clocks };
+  return { ...plainRow('clocks advance', isUp), mark: '', clocks };
 };
 
 interface DrawnMove {
   readonly transition: Transition;
   readonly kind: Exclude<Move['kind'], 'tick' | 'arrive'>;
-  /** The row in which each envelope was sent. */
+  /** The number of the row in which each message was sent. */
   readonly sent: ReadonlyMap<string, number>;
 }
 
-/** What happens to an envelope, or to a request to the abstract log. */
+/**
+ * Note suffixes for duplicated and lost messages, and for alternative outcomes in the abstract log.
+ */
 const outcomeTexts: Readonly<Partial<Record<Move['kind'], string>>> = {
-  keep: ', and once more on its way',
+  keep: ', duplicated',
   drop: ', lost',
-  second: ', otherwise',
-  third: ', otherwise again',
-  keepSecond: ', and once more on its way, otherwise',
-  keepThird: ', and once more on its way, otherwise again',
+  second: ', log outcome 2',
+  third: ', log outcome 3',
+  keepSecond: ', duplicated, log outcome 2',
+  keepThird: ', duplicated, log outcome 3',
 };
 
 const rowOf = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omit<Row, 'isUp'> => {
@@ -109,7 +112,7 @@ const rowOf = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omit<R
   const { from, message, text } = stimulus.envelope;
   const isRight = nodes.indexOf(from) < to;
   const row = sent.get(text);
-  const origin = row === undefined ? 'sent before' : `sent in ${row}`;
+  const origin = row === undefined ? 'sent before step 1' : `sent in step ${row}`;
   const what = outcomeTexts[kind] ?? '';
   return {
     from: nodes.indexOf(from),
@@ -126,38 +129,44 @@ const markOf = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: 
     case 'fire':
       return { mark: 'T', text: `timeout ${nameOf(stimulus.timer.id)}` };
     case 'ring':
-      return { mark: 'T', text: `alarm ${stimulus.alarm}` };
+      return { mark: 'T', text: `timer ${stimulus.alarm} fires` };
     case 'write': {
       const { owner, puts } = local.writes[0] ?? { owner: 'nothing', puts: [] };
       const keys = puts.map(({ key }) => key.replace(/\/0*/, ' ')).join(', ');
-      return { mark: 'W', text: `has written ${keys === '' ? `for ${owner}` : keys}` };
+      return { mark: 'W', text: `completes write ${keys === '' ? `for ${owner}` : `of ${keys}`}` };
     }
     case 'crash': {
       const { durable } = stimulus;
       const lost = local.writes.length - durable;
       const writes = [
-        ...(durable > 0 ? [`${durable} more written`] : []),
-        ...(lost > 0 ? [`${lost} not written`] : []),
+        ...(durable > 0 ? [`pending writes persisted: ${durable}`] : []),
+        ...(lost > 0 ? [`pending writes lost: ${lost}`] : []),
       ];
       return { mark: 'X', text: ['crashes', ...writes].join(', ') };
     }
     case 'start':
-      return { mark: 'S', text: 'starts again' };
+      return { mark: 'S', text: 'restarts' };
     case 'inject': {
       const { event } = stimulus;
       const what = event.type === 'replica.request' ? event.command.kind : event.type;
-      return { mark: '?', text: `is asked for ${what}` };
+      return { mark: '?', text: `receives input ${what}` };
     }
     case 'tick':
     case 'receive':
-      throw new Error('what is heard is an arrow, and time passes for all');
+      throw new Error('a receive or tick step has no node marker');
   }
 };
 
-/** `xstate.after.place.election.follower.leaderless` is the delay `place`. */
+/**
+ * Extracts the delay name from a timer id: `xstate.after.place.election.follower.leaderless` gives
+ * `place`.
+ */
 const nameOf = (timer: string): string => /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
 
-/** The machines' states that changed, with the term of the election: ` → candidate.writing t2`. */
+/**
+ * Formats the machine states that a transition changed, with the election term, as in ` →
+ * candidate.writing t2`.
+ */
 const changesOf = (space: StateSpace, { before, after }: Transition): string => {
   if (!after.local.isUp) return '';
   const changed = Object.keys(space.model.setup.concerns).flatMap((concern) => {
@@ -174,7 +183,10 @@ const standing = (view: NodeView, concern: string): string => {
   return concern === 'replica' ? `${state} commit ${commit}` : state;
 };
 
-/** As narrow as the labels allow. An arrow over several columns has more room. */
+/**
+ * Returns the smallest column width that fits all labels. An arrow that spans several columns has
+ * more room.
+ */
 const widthOf = (rows: readonly Row[]): number =>
   rows.reduce((width, { from, to, label }) => {
     const span = Math.abs(to - from);
@@ -184,7 +196,7 @@ const widthOf = (rows: readonly Row[]): number =>
 const drawn = (row: Row, width: number): string => {
   const { from, to, label, mark, shaft, note, isUp, clocks } = row;
   const cells = isUp.flatMap((up) => [up ? NODE_UP : NODE_DOWN, ...Array(width - 1).fill(' ')]);
-  // No arrow needs room to the right of the last node.
+  // Shorten the last column, because no arrow extends to the right of the last node.
   cells.length -= width - NOTE_AFTER;
   if (clocks) {
     clocks.forEach((gain, node) => {
@@ -210,7 +222,7 @@ const drawn = (row: Row, width: number): string => {
 
 type FieldText = (value: unknown, all: Readonly<Record<string, unknown>>) => string;
 
-/** The text of each field, in this order. Other fields are left out. */
+/** Formatters for message fields, in display order. Other fields are omitted. */
 const fieldTexts: Readonly<Record<string, FieldText>> = {
   term: (term) => `t${term}`,
   round: (round) => `round ${round}`,
@@ -224,7 +236,10 @@ const fieldTexts: Readonly<Record<string, FieldText>> = {
   transfer: (transfer) => (transfer === true ? 'transfer' : ''),
 };
 
-/** A granted `election.vote` of term 2 becomes `vote t2 granted log 1@1`. */
+/**
+ * Formats a message as an arrow label. For example, a granted `election.vote` in term 2 becomes
+ * `vote t2 granted log 1@1`.
+ */
 const textOfFields = (message: Heard): string => {
   const fields = message as unknown as Readonly<Record<string, unknown>>;
   const texts = Object.entries(fieldTexts).map(([key, textOf]) =>

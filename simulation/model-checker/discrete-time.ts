@@ -1,24 +1,24 @@
 /**
- * Discrete time for models in which time matters: clocks advance in ticks of small whole numbers.
+ * Discrete time for timed models: clocks advance in ticks, by integer amounts.
  *
- * A node's clock always shows zero, and past instants are negative. When the clock advances, all
- * timestamps and deadlines of the node move back instead, and those long past stop moving. Nodes
- * that behave alike are therefore equal however late it is, and time needs no bound. This is sound
- * because machines only compare differences between timestamps of their own clock. Absolute clocks
- * everywhere would make every state new.
+ * By default, clocks are relative. A node's clock always reads zero, and past instants are
+ * negative. A tick shifts all of the node's timestamps and deadlines backwards, and clamps those
+ * that are too old to matter. Equivalent local states are therefore equal regardless of the elapsed
+ * time, and time needs no bound. This is sound because machines only compare differences between
+ * timestamps of their own clock. With absolute clocks, every tick would produce a new state.
  *
- * Where messages carry instants, this is not possible. There the clocks run (`runs`): each counts
- * from the start of its node, nothing moves back, and the search ends because the number of ticks
- * is bounded.
+ * Relative clocks do not work if messages carry timestamps. Such models use absolute clocks
+ * (`hasAbsoluteClocks`): each clock counts from the start of its node, nothing is shifted, and the
+ * search terminates because the number of ticks is bounded.
  *
- * A tick advances all clocks at once, each by one of `advances`, so that two clocks drift apart as
- * far as the bound on drift allows and no further. An alarm rings between its deadline and
- * `latenessMax` after it. Time passes beyond that only if the node is stalled, and stalls are
- * counted. A stalled node does nothing while its clock advances, like any node that is not chosen
- * to move.
+ * A tick advances all clocks together, each by one of `advances`, so two clocks can diverge up to
+ * the drift bound and no further. A timer fires between its deadline and `latenessMax` after the
+ * deadline. Time advances beyond that only if the node is stalled, and stalls count against the
+ * fault budget. A stalled node takes no step while its clock advances, like any node that is not
+ * scheduled.
  *
- * Election timers have no deadlines here. They may fire at any moment, which allows more than a
- * deadline would.
+ * Election timers have no deadlines in these models. They may fire at any time, which
+ * over-approximates the real behaviour.
  */
 
 import { boundAt, type Sample } from '../../machines/consensus/clock-estimate.ts';
@@ -31,27 +31,31 @@ import type { Normalise } from './context-normal-form.ts';
 
 export interface Time {
   /**
-   * Concerns whose alarms have deadlines. The timers and alarms of all others may fire at any
-   * moment.
+   * Machines whose timers have deadlines. The timers of all other machines may fire at any time.
    */
   readonly concerns: readonly string[];
-  /** By how much a clock may advance in one tick. */
+  /** The amounts by which a clock may advance in one tick. */
   readonly advances: readonly number[];
-  /** Nodes whose clocks advance by other amounts. */
+  /** Per-node overrides of `advances`. */
   readonly advancesOf?: Readonly<Record<string, readonly number[]>>;
   readonly latenessMax: number;
-  /** Whether clocks run, so that instants are absolute. */
+  /** True if clocks are absolute, so that timestamps are not shifted on a tick. */
   readonly runs?: true;
 }
 
-/** The time until each alarm is due; zero or less when it is. */
+/** The time remaining until each timer is due. A timer is due at zero or less. */
 export type Deadlines = Readonly<Record<string, number>>;
 
-/** An alarm's name starts with the concern that set it: `lease:round`. */
+/**
+ * Returns true if a timer has a deadline. A timer's id starts with the machine that set it, as in
+ * `lease:round`.
+ */
 export const isTimed = (time: Time | undefined, alarm: string): boolean =>
   time?.concerns.includes(alarm.split(':')[0] ?? '') ?? false;
 
-/** The deadlines after a clock has advanced. An alarm never becomes later than `latenessMax`. */
+/**
+ * Returns the deadlines after a clock has advanced. A timer's lateness is capped at `latenessMax`.
+ */
 export const advanceDeadlines = (
   deadlines: Deadlines,
   by: number,
@@ -62,16 +66,19 @@ export const advanceDeadlines = (
   );
 
 /**
- * Whether the tick makes some alarm too late, which only happens to a stalled node. Where clocks
- * run, ticks are longer than the gaps between most deadlines, so the lateness before the tick
- * counts.
+ * Returns true if a tick makes a timer later than allowed, which means that the node is stalled.
+ * With absolute clocks, a tick is longer than the gaps between most deadlines, so the lateness
+ * before the tick is used.
  */
 export const isLate = (deadlines: Deadlines, by: number, { latenessMax, runs }: Time): boolean =>
   Object.values(deadlines).some((due) => (runs ? due <= -latenessMax : due - by < -latenessMax));
 
 type ShiftStamps = (context: unknown, by: number) => object;
 
-/** How the timestamps in a context move when the clock advances. */
+/**
+ * For each machine, a function that shifts the timestamps in its context when a relative clock
+ * advances.
+ */
 export const shifts: Readonly<Record<string, ShiftStamps>> = {
   lease: (context, by) => {
     const { barredUntilMs, untilMs, sentAt, timing, ...rest } = context as Lease;
@@ -95,32 +102,34 @@ export const shifts: Readonly<Record<string, ShiftStamps>> = {
   },
 };
 
-/** Normal forms of contexts in which time matters; see `context-normal-form.ts`. */
+/** Context normal forms for timed machines. See `context-normal-form.ts`. */
 export const timedNormalForms: Readonly<Record<string, Normalise>> = {
-  // `leader` only appears in answers to those who ask the wrong node. An expired lease is no lease.
-  // The time of sending is read only during a round. A new leader always starts with a wait.
+  // `leader` appears only in replies to clients that query a non-leader. An expired lease is
+  // equivalent to no lease. `sentAt` is read only during a renewal round. A new leader always
+  // starts a new waiting period.
   lease: (context, { state }) => {
     const { barredUntilMs, untilMs, sentAt, ...rest } = context as Lease;
     return {
       ...rest,
       leader: null,
-      // A clock of whole numbers is before an instant exactly when it is before the next whole
-      // number.
+      // Rounding up is safe: for an integer clock, `now < t` is equivalent to `now < ceil(t)`.
       barredUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(barredUntilMs)) : 0,
       untilMs: untilMs !== null && untilMs > 0 ? untilMs : null,
       sentAt: state === 'leading.renewing' ? sentAt : 0,
     };
   },
   electorate: (context) => ({ ...(context as object), ticket: 0 }),
-  // The error bounds of all samples grow alike, so the best sample remains the best.
+  // The error bounds of all clock samples grow at the same rate, so only the best sample needs to
+  // be retained.
   timekeeper: (context, { nowMs = 0 }) => {
     const { samples, ...rest } = context as Timekeeper;
     const bound = (sample: Sample) => boundAt(sample, nowMs, rest.timing);
     const best = [...samples].sort((a, b) => bound(a) - bound(b)).slice(0, 1);
     return { ...rest, samples: best };
   },
-  // No request is answered, so tickets do not matter. A request that is old enough may be sent
-  // again. The relations of a timescale are only read until it is opened.
+  // The models never reply to requests, so tickets are irrelevant. A request that is old enough to
+  // be retried is dropped. A timescale's offset bounds to earlier timescales are read only until it
+  // is opened.
   schedule: (context, { nowMs = 0 }) => {
     const { asked, kept, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
@@ -136,8 +145,8 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
       kept: isOpen ? { ...kept, keptAt: 0, related: [] } : kept,
     };
   },
-  // A sequence that has ended is never compared with one that lights a lamp. Lamps answer at once,
-  // so no ticket is waited for.
+  // An expired lamp sequence is never compared with one that lights a lamp. The modelled lamp
+  // driver replies immediately, so no ticket is ever pending.
   holder: (context, { nowMs = 0 }) => {
     const { shown, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;

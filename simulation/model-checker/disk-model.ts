@@ -1,7 +1,7 @@
 /**
- * The disk of a node as a plain value. Batches apply in order, removals before puts. After a
- * restart it returns what `runtime/store/level-store.ts` and `simulation/district/simulated-disk.ts`
- * return.
+ * Models a node's disk as a plain value. Batches are applied in order, removals before puts. After
+ * a restart, the model returns the same stored state as `runtime/store/level-store.ts` and
+ * `simulation/district/simulated-disk.ts`.
  */
 import { type Batch, nothingStored } from '../../actors/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
@@ -17,7 +17,7 @@ export const applyWrite = (disk: Disk, { puts, removes }: Batch): Disk => {
   return Object.fromEntries([...kept, ...put]);
 };
 
-/** The stored state that a node gets when it starts from this disk. */
+/** Returns the stored state that a node loads when it starts from this disk. */
 export const recover = (disk: Disk): Stored => {
   const keys = Object.keys(disk)
     .filter((key) => key >= logKey(0) && key < LOG_END)

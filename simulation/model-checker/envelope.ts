@@ -1,8 +1,8 @@
 /**
- * Turns what a node sends into one envelope for each receiver, through the real codec. The message
- * counter is always the same, and so is the incarnation unless a concern reads it. Nodes in a model
- * therefore accept repetitions and messages from former incarnations. This covers more behaviour
- * than the real wire, which drops some of them.
+ * Passes each sent message through the real codec and creates one envelope (in-flight message) per
+ * receiver. The message counter is constant, and so is the incarnation unless a machine reads it.
+ * Modelled nodes therefore accept duplicates and messages from earlier incarnations. This
+ * over-approximates the real wire layer, which drops some of these messages.
  */
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import { ALL, type Heard, type Send } from '../../protocol/cluster/event.ts';
@@ -13,7 +13,7 @@ export interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: Heard;
-  /** Equal for equal envelopes. */
+  /** Canonical text that identifies the envelope: equal envelopes have equal texts. */
   readonly text: string;
 }
 
@@ -28,10 +28,13 @@ export class WireModel {
   readonly #decoded = new Map<string, Heard>();
 
   envelopesFor({ to, message }: Send, { nodes, ...sender }: Sender): Envelope[] {
-    if (typeof to !== 'string') throw new Error(`${message.type} goes to an address`);
+    if (typeof to !== 'string')
+      throw new Error(
+        `${message.type} is sent to a socket address, but the model supports only node ids`,
+      );
     const { from } = sender;
     const received = this.#encodeAndDecode(message, sender);
-    // The wire drops a node's own messages.
+    // The real wire layer drops messages that a node receives from itself.
     const receivers = nodes.filter((node) => node !== from && (to === ALL || to === node));
     return receivers.map((receiver) => ({
       from,

@@ -1,6 +1,6 @@
 /**
- * Counts which faults may still happen. The budget is one number, because it is part of every
- * state.
+ * Tracks how many faults of each kind may still occur. The budget is encoded as a single
+ * mixed-radix number, because it is part of every state vector.
  */
 import type { Bounds } from './model.ts';
 
@@ -16,19 +16,22 @@ export const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
-/** The greatest number of combinations of remaining faults. */
+/** Maximum number of combinations of remaining fault counts. */
 const BUDGETS_MAX = 1 << 20;
 
 export class FaultBudget {
-  /** The budget before any fault. */
+  /** The initial budget, before any fault has occurred. */
   readonly whole: number;
-  /** For each kind of fault: the budget after one more, or -1. */
+  /** Lookup table, by fault kind and budget: the budget after one more fault, or -1. */
   readonly #after: readonly Int32Array[];
 
   constructor(bounds: Bounds) {
     const sizes = faultKinds.map((fault) => (bounds[fault] ?? 0) + 1);
     const all = sizes.reduce((product, size) => product * size, 1);
-    if (all > BUDGETS_MAX) throw new Error('these bounds are too many to be counted');
+    if (all > BUDGETS_MAX)
+      throw new Error(
+        'the bounds allow too many combinations of faults to encode the fault budget',
+      );
     this.whole = all - 1;
     let unit = 1;
     this.#after = sizes.map((size) => {
@@ -40,12 +43,12 @@ export class FaultBudget {
     });
   }
 
-  /** The budget after one more fault of this kind, or -1 when none is left. */
+  /** Returns the budget after one more fault of this kind, or -1 if no such fault remains. */
   spend(left: number, fault: number): number {
     return this.#after[fault]?.[left] ?? -1;
   }
 
-  /** Whether a fault of this kind is left. */
+  /** Returns true if the budget allows another fault of this kind. */
   has(left: number, fault: number): boolean {
     return this.spend(left, fault) >= 0;
   }

@@ -1,7 +1,8 @@
 /**
- * Remembers what no single state shows: who led in which term, and what was ever committed. An
- * invariant over a whole history thereby becomes an invariant over single states. Ongaro's TLA+
- * specification of Raft does the same with the auxiliary variables `elections` and `allLogs`.
+ * History variables record facts that no single state contains: the leader of each term, and every
+ * entry that was ever committed. They turn a property of whole executions into a state invariant.
+ * Ongaro's TLA+ specification of Raft does the same with the auxiliary variables `elections` and
+ * `allLogs`.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -11,17 +12,17 @@ import type { NodeView } from './node-model.ts';
 interface CommittedEntry {
   readonly term: number;
   readonly command: string;
-  /** The term in which it was committed. */
+  /** The term in which the entry was committed. */
   readonly committedInTerm: number;
 }
 
 export interface History {
   readonly leaders: Readonly<Record<number, string>>;
-  /** Committed entries, from index 1 on. */
+  /** The committed entries, starting at log index 1. */
   readonly committed: readonly (CommittedEntry | null)[];
-  /** Groups that have elected a leader. More than one means that two groups exist. */
+  /** Ids of the clusters that have elected a leader. More than one id means a split brain. */
   readonly groups: readonly string[];
-  /** The last entry that a read under a lease has seen. */
+  /** The highest log index that a lease read has observed. */
   readonly lastRead: number;
 }
 
@@ -32,13 +33,13 @@ export interface HistoryStep {
   readonly wrong?: string;
 }
 
-/** Whether `extendHistory` records this event. */
+/** Returns true if `extendHistory` records this event. */
 export const isHistoric = (event: BusEvent, node: string): boolean =>
   event.type === 'replica.committed' ||
   (event.type === 'lease.answered' && event.index !== undefined) ||
   (event.type === 'election.elected' && event.leader === node);
 
-/** Equal for transitions that extend every history in the same way. */
+/** Returns a key that is equal for transitions that extend every history in the same way. */
 export const historyText = (view: NodeView, events: readonly BusEvent[]): string => {
   const { node, group } = view.local;
   const replica = view.contextOf('replica') as Replica | undefined;
@@ -46,7 +47,7 @@ export const historyText = (view: NodeView, events: readonly BusEvent[]): string
   return canonicalText([group, facts, replica && [replica.term, replica.log]]);
 };
 
-/** Extends a history by what one node has done. */
+/** Extends a history with the events of one node's transition, and reports the first violation. */
 export const extendHistory = (
   history: History,
   view: NodeView,
@@ -72,18 +73,24 @@ const noteLeader = (history: History, view: NodeView, term: number): HistoryStep
   const groups = [...new Set([...history.groups, group])].sort();
   const next = { ...history, leaders: { ...history.leaders, [term]: node }, groups };
   if (groups.length > 1) {
-    return { history: next, wrong: `two groups live: ${groups.join(' and ')}` };
+    return { history: next, wrong: `two clusters have elected a leader: ${groups.join(' and ')}` };
   }
   if (former !== undefined && former !== node) {
-    return { history: next, wrong: `${former} and ${node} both lead in term ${term}` };
+    return { history: next, wrong: `${former} and ${node} are both leaders in term ${term}` };
   }
   const missing = missingIn(history, view, term);
   return missing === undefined
     ? { history: next }
-    : { history: next, wrong: `${node} leads in term ${term} without committed entry ${missing}` };
+    : {
+        history: next,
+        wrong: `${node} is leader in term ${term} without committed entry ${missing}`,
+      };
 };
 
-/** The first entry, committed in an earlier term, that a new leader lacks (Raft figure 3). */
+/**
+ * Returns the index of the first entry that was committed in an earlier term and is missing from a
+ * new leader's log (Leader Completeness, Raft figure 3).
+ */
 const missingIn = ({ committed }: History, view: NodeView, term: number): number | undefined => {
   const replica = view.contextOf('replica') as Replica | undefined;
   if (!replica) return undefined;
@@ -95,13 +102,13 @@ const missingIn = ({ committed }: History, view: NodeView, term: number): number
   return at < 0 ? undefined : at + 1;
 };
 
-/** Reads never go back, whichever node answers them. */
+/** Records a lease read and checks that reads are monotonic across all nodes. */
 const noteRead = (history: History, view: NodeView, index: number): HistoryStep =>
   index >= history.lastRead
     ? { history: { ...history, lastRead: index } }
     : {
         history,
-        wrong: `${view.local.node} answers a read as of entry ${index}, after one as of entry ${history.lastRead}`,
+        wrong: `${view.local.node} serves a stale read at index ${index} after a read at index ${history.lastRead}`,
       };
 
 const noteCommit = (
@@ -113,7 +120,9 @@ const noteCommit = (
   const text = canonicalText(command);
   const known = history.committed[index - 1];
   if (known && (known.term !== term || known.command !== text)) {
-    const wrong = `${view.local.node} commits entry ${index} of term ${term}, but that of term ${known.term} was committed there before`;
+    const wrong =
+      `${view.local.node} commits entry ${index} of term ${term}, ` +
+      `but an entry of term ${known.term} is already committed at that index`;
     return { history, wrong };
   }
   if (known) return { history };

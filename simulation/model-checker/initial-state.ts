@@ -1,7 +1,7 @@
 /**
- * Plays the opening of a model: what happens before the search starts. There are no faults, each
- * envelope arrives in the order in which it was sent, and each write completes at once. A search
- * can thereby start with a leader.
+ * Computes the initial state of a model by running its initialisation steps. No faults occur,
+ * messages are delivered in the order in which they were sent, and writes complete immediately.
+ * This lets a search start from a state that already has a leader.
  */
 import type { AbstractLog } from './abstract-log.ts';
 import type { Envelope } from './envelope.ts';
@@ -13,7 +13,7 @@ export interface InitialState {
   readonly locals: readonly NodeState[];
   readonly envelopes: readonly Envelope[];
   readonly history: History;
-  /** The abstract log; undefined in models without one. */
+  /** The abstract log, or undefined if the model has none. */
   readonly log: unknown;
 }
 
@@ -43,7 +43,7 @@ class Opening {
     this.#names = setup.nodes;
     this.locals = setup.nodes.map((node) => nodes.down(node, disks?.(node) ?? {}));
     for (const node of setup.nodes) this.#take(node, { kind: 'start' });
-    // Messages that nodes send while the others start reach nobody.
+    // Discard the messages that nodes send during start-up.
     this.#envelopes = [];
   }
 
@@ -105,8 +105,8 @@ class Opening {
   }
 
   /**
-   * Lets one node learn something from the abstract log. Returns whether there was anything to
-   * learn.
+   * Delivers one pending event from the abstract log to a node. Returns false if no event is
+   * pending.
    */
   #offerNext(): boolean {
     for (const local of this.locals) {

@@ -1,13 +1,13 @@
 /**
- * Gives each distinct value a number, so that a search compares small integers instead of whole
- * machines. Values are equal when their canonical texts are. The order of an object's keys does not
- * matter.
+ * Interns values: assigns an integer id to each distinct value, so that the search compares small
+ * integers instead of whole machine states. Two values are equal if their canonical texts are
+ * equal, so the order of an object's keys does not matter.
  */
 export class Interner<T> {
   readonly #ids = new Map<string, number>();
   readonly #values: T[] = [];
 
-  /** The number of the value with this text. Calls `make` when the text is new. */
+  /** Returns the id of the value with this canonical text. Calls `create` if the text is new. */
   intern(text: string, make: () => T): number {
     const known = this.#ids.get(text);
     if (known !== undefined) return known;
@@ -19,7 +19,7 @@ export class Interner<T> {
 
   of(id: number): T {
     const value = this.#values[id];
-    if (value === undefined) throw new Error(`nothing has the number ${id}`);
+    if (value === undefined) throw new Error(`no interned value has the id ${id}`);
     return value;
   }
 }

@@ -1,28 +1,30 @@
 /**
- * Computes which envelopes are still relevant. An envelope can be removed from the bag if it
- * changes nothing in any state that its receiver can still reach, and if all answers to it are
- * irrelevant too. States that differ only in such envelopes have the same future.
+ * Determines which in-flight messages are still relevant. A message can be removed from the bag if
+ * it has no effect in any state that its receiver can still reach, and if all replies to it are
+ * irrelevant too. Global states that differ only in such messages have the same future behaviour.
  *
  * This is a dead-data reduction. It is computed from the machines themselves, so it is as sound for
- * a machine with a deliberate fault as for a correct one.
+ * a machine with an injected bug as for a correct one.
  *
- * Fewer states are reachable when no crash or no timeout is left, so there is one table for each
- * case.
+ * Fewer states are reachable once the budget for crashes or timeouts is used up, so there is one
+ * table for each combination of the two.
  */
 
 import type { NodeTransitions } from './node-transitions.ts';
 import type { NodeGraph, Reachability } from './reachable-node-states.ts';
 
-/** For each state of a node, a set of envelopes as bits. */
+/** A bit set of envelope ids. The tables hold one for each local state. */
 type Bits = Uint32Array;
-/** Whether an envelope is relevant, or the answers on which its relevance depends. */
+/** A boolean if a message's relevance is known, or the ids of the replies on which it depends. */
 type Verdict = readonly number[] | boolean;
 interface Table {
-  /** Envelopes that can still change the node. */
+  /** For each local state, the messages that can still change the node's state. */
   readonly changes: ReadonlyMap<number, Bits>;
-  /** Envelopes that can still change the node or cause an answer. */
+  /**
+   * For each local state, the messages that can still change the node's state or trigger a reply.
+   */
   readonly reacts: ReadonlyMap<number, Bits>;
-  /** By node state and envelope. */
+  /** Cached relevance, indexed by local state and envelope id. */
   readonly verdicts: Verdict[][];
 }
 
@@ -43,7 +45,7 @@ export class MessageRelevance {
     this.#tables = [0, 1, 2, 3].map((left) => this.#tableOf(left));
   }
 
-  /** Whether an envelope is still relevant in a cluster state. */
+  /** Returns true if an in-flight message is still relevant in a global state. */
   matters(state: Int32Array, envelope: number, faultsLeft: number): boolean {
     const table = this.#tables[faultsLeft] as Table;
     const local = state[this.#transitions.receivers[envelope] as number] as number;
@@ -71,12 +73,12 @@ export class MessageRelevance {
     return verdict;
   }
 
-  /** All possible answers to an envelope that changes nothing. */
+  /** Returns all possible replies to a message that does not change its receiver's state. */
   #answersTo(envelope: number, local: number, faultsLeft: number): number[] {
     const { edges } = this.#graphOf(envelope);
     const answers = new Set<number>();
     const seen = new Set([local]);
-    // The iteration also visits elements that are added to the set during the loop.
+    // Iterating over a `Set` also visits the elements that are added during the loop.
     for (const state of seen) {
       for (const answer of this.#reachability.effectOf(state, envelope)?.envelopes ?? []) {
         answers.add(answer);
@@ -135,7 +137,10 @@ const incomingOf = (edges: NodeGraph['edges'], faultsLeft: number): Incoming => 
   return incoming;
 };
 
-/** Adds to each state the bits of all states that can be reached from it. */
+/**
+ * Propagates bit sets backwards along the edges, until each state has the bits of all states
+ * reachable from it.
+ */
 const spread = (bits: Map<number, Bits>, incoming: Incoming, all: Iterable<number>): void => {
   const waiting = [...all];
   for (let local = waiting.pop(); local !== undefined; local = waiting.pop()) {

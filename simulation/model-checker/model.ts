@@ -1,7 +1,7 @@
 /**
- * What a model declares: which machines run, where the search starts, its bounds, and which
- * properties must hold. A model contains no protocol logic. It chooses concerns, and supplies the
- * events that the omitted concerns would emit.
+ * The definition of a model: the machines that it runs, its initial state, its bounds and the
+ * properties to check. A model contains no protocol logic. It selects machines, and supplies the
+ * events that the omitted machines would emit.
  */
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { AbstractLog } from './abstract-log.ts';
@@ -10,105 +10,125 @@ import type { Envelope } from './envelope.ts';
 import type { NodeSetup, NodeView, Stimulus, Timer } from './node-model.ts';
 
 /**
- * How often each kind of fault or event may happen along one path. `greenwave check` prints these
- * names.
+ * Upper bounds on the number of faults and events of each kind in one execution. `greenwave check`
+ * prints the keys.
  */
 export interface Bounds {
   readonly crashes: number;
-  /** Envelopes lost by a move of their own. Envelopes that are never delivered are not counted. */
+  /**
+   * Maximum number of explicit message drops. Messages that are simply never delivered do not
+   * count.
+   */
   readonly drops: number;
-  /** Envelopes that are delivered and stay in flight. */
+  /** Maximum number of duplications, in which a message is delivered and also stays in flight. */
   readonly duplicates: number;
-  /** Timers that fire, except those of heartbeats. */
+  /** Maximum number of timer expiries, excluding heartbeat timers. */
   readonly timeouts: number;
-  /** Periodic heartbeats. */
+  /** Maximum number of periodic heartbeats. */
   readonly beats: number;
-  /** Requests of clients. */
+  /** Maximum number of client requests. */
   readonly requests: number;
-  /** Envelopes in flight at once. */
+  /** Maximum number of messages in flight at the same time. */
   readonly letters: number;
-  /** Stalls, in models with time: each stalled node in each tick counts. None by default. */
+  /**
+   * Maximum number of stalls in a timed model, counted per stalled node and tick. Defaults to 0.
+   */
   readonly stalls?: number;
-  /** Ticks, in models with time. Unbounded by default. */
+  /** Maximum number of ticks in a timed model. Unbounded by default. */
   readonly ticks?: number;
 }
 
-/** The size of a complete search within the bounds. */
+/** The size of a model's complete state space within its bounds. */
 export interface Counts {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
 }
 
-/** One transition of one node. */
+/** A local transition: one step of one node. */
 export interface Transition {
   readonly before: NodeView;
   readonly stimulus: Stimulus;
   readonly after: NodeView;
   readonly envelopes: readonly Envelope[];
   readonly events: readonly BusEvent[];
-  /** The error that a machine threw. */
+  /** Description of the error, if a machine threw one during the transition. */
   readonly wrong?: string;
 }
 
 export interface Model {
   readonly name: string;
-  /** One sentence. */
+  /** One-line description of the model. */
   readonly title: string;
   readonly setup: NodeSetup;
   readonly bounds: Bounds;
-  /** The other bounds as sentences, which `greenwave check` prints. */
+  /**
+   * Descriptions of the model's other constraints and assumptions, which `greenwave check` prints.
+   */
   readonly limits: readonly string[];
-  /** The size of the complete search, when it is known. */
+  /** The expected size of the complete state space, if it has been recorded. */
   readonly counts?: Counts;
   /**
-   * The greatest number of steps for computing the reachable node states. Beyond it, the search
-   * runs without the reductions that need them.
+   * Maximum number of steps for the reachability analysis of local states. If the analysis exceeds
+   * it, the search runs without the reductions that depend on the analysis.
    */
   readonly reachabilityStepsMax?: number;
-  /** The initial contents of each disk. */
+  /** Returns the initial contents of a node's disk. */
   readonly disks?: (node: string) => Disk;
   /**
-   * Steps before the search starts. All messages are delivered in order, and there are no faults.
+   * Initialisation steps that lead to the initial state. All messages are delivered in order, and
+   * no faults occur.
    */
   readonly opening?: readonly OpeningStep[];
-  /** Whether a node's state is within the bounds. */
+  /** State constraint: returns true if a node's local state is within the bounds. */
   readonly isWithin?: (view: NodeView) => boolean;
   readonly mayFire?: (view: NodeView, timer: Timer) => boolean;
   readonly mayRing?: (view: NodeView, alarm: string) => boolean;
-  /** Whether a node may crash; by default every node may. */
+  /** Returns true if a node may crash. By default, every node may. */
   readonly mayCrash?: (view: NodeView) => boolean;
-  /** What clients may request from a node now. */
+  /** Returns the client requests that are enabled in a node's current state. */
   readonly requests?: (view: NodeView) => readonly Emitted[];
-  /** A log outside the nodes. Models with one keep no history. */
+  /** An abstract log outside the nodes. A model with an abstract log has no history variables. */
   readonly abstractLog?: AbstractLog;
-  /** Properties of every transition. Each function describes the violation, if there is one. */
+  /**
+   * Action properties, checked on every local transition. Each returns a description of the
+   * violation, if any.
+   */
   readonly stepProperties: readonly ((transition: Transition) => string | undefined)[];
   /**
-   * The part of a node's state that the invariant reads. It must be plain and small, because
-   * summaries are compared.
+   * Projects a node's state onto the part that the invariant reads. The result must be small, plain
+   * data, because summaries are compared.
    */
   readonly summary: (view: NodeView) => unknown;
-  /** Describes the violation, if there is one, from the summaries in the order of the nodes. */
+  /**
+   * Checks the summaries of all nodes, in node order, and returns a description of the violation,
+   * if any.
+   */
   readonly invariant?: (summaries: readonly unknown[]) => string | undefined;
-  /** Transitions that must be reached somewhere. Otherwise the search proves nothing. */
+  /**
+   * Reachability properties. Each must hold for at least one transition; otherwise the model may
+   * pass vacuously.
+   */
   readonly sometimes: Readonly<Record<string, (transition: Transition) => boolean>>;
 }
 
-/** One step of an opening. */
+/** One initialisation step of a model. */
 export type OpeningStep =
   | { readonly node: string; readonly fires: string }
   | { readonly node: string; readonly asks: Emitted }
   /**
-   * A client's request whose messages are still in flight when the search starts. It must be the
-   * last step.
+   * A client request whose messages are still in flight in the initial state. It must be the last
+   * initialisation step.
    */
   | { readonly node: string; readonly begins: Emitted }
-  /** From here on, messages no longer pass between this node and the nodes that are not cut off. */
+  /**
+   * Partitions this node from all nodes that are not cut off, for the remaining initialisation
+   * steps.
+   */
   | { readonly cutsOff: string }
   /**
-   * From here on, messages of this type to this node stay in flight until the search starts,
-   * whoever sends them.
+   * Holds back all later messages of this type to this node, from any sender, so that they are in
+   * flight in the initial state.
    */
   | { readonly delays: string; readonly to: string };
 

@@ -1,16 +1,17 @@
 /**
- * Runs one node as a pure function: machines, bus, timers, disk and wire go in, and the same come
- * out together with the sent messages.
+ * Runs one node as a pure function. It maps a local state (machines, bus, timers, disk and wire
+ * layer) and a stimulus to the next local state and the messages sent.
  *
- * Every timestamp is zero. In untimed models an armed timer may fire at any moment. In models with
- * time (`discrete-time.ts`) the clock also stays at zero and deadlines move, unless the model's
- * clocks run.
+ * Every timestamp is zero. In untimed models, an armed timer may fire at any time. In timed models
+ * (`discrete-time.ts`), the clock also stays at zero and deadlines are shifted instead, unless the
+ * model uses absolute clocks.
  *
- * The order of events is that of the real bus and comes from its own functions. `routingTableOf`
- * decides who receives an event, and `createQueue` makes one queue for the bus and one mailbox for each
- * machine, as XState does. When a machine is woken by its own timer, its events enter an idle bus
- * one by one. All reactions to the first event are therefore handled before the second one.
- * `test/simulation/model-checker/event-order.test.ts` compares this order with that of real actors.
+ * Events are ordered as on the real bus, because the model uses the bus's own functions. The
+ * routing table determines the receivers of an event, and `createQueue` creates one queue for the
+ * bus and one mailbox per machine, as XState does. When a machine's own timer fires, the events
+ * that it emits enter an idle bus one at a time, so all reactions to the first event are processed
+ * before the second event. `test/simulation/model-checker/event-order.test.ts` compares this order
+ * with that of real actors.
  */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import {
@@ -41,35 +42,38 @@ export interface Timer {
   readonly event: EventObject;
 }
 
-/** The complete local state of one node. Of a node that is down, only the disk is left. */
+/**
+ * The complete local state of one node. When a node is down, only its disk and environment are
+ * retained.
+ */
 export interface NodeState {
   readonly node: string;
   readonly isUp: boolean;
-  /** The numbers of the machines' snapshots, in the order of the concerns. */
+  /** The interned id of each machine's snapshot, in the order of the machines. */
   readonly snapshots: readonly number[];
   readonly timers: readonly Timer[];
   readonly alarms: readonly string[];
-  /** Deadlines of the alarms that have one, in models with time. */
+  /** Deadlines of the `clock.wake` timers that have one. Present only in timed models. */
   readonly deadlines?: Deadlines;
-  /** Requested writes that are not durable yet. */
+  /** Pending writes, which are not yet durable. */
   readonly writes: readonly Write[];
   readonly disk: Disk;
-  /** The node's group, as the wire knows it. */
+  /** The id of the node's cluster, as known to the wire layer. */
   readonly group: string;
-  /** The time on the clock, in models where clocks run. */
+  /** The node's clock reading, in models with absolute clocks. */
   readonly nowMs?: number;
-  /** The state of the environment. It survives a crash of the node. */
+  /** The state of the environment, which survives a crash of the node. */
   readonly environment?: unknown;
 }
 
 /**
- * A component outside the node that receives some of its requests at once and survives its crashes:
- * its lamps.
+ * A component outside the node, such as its lamps, that handles some of the node's requests
+ * synchronously and survives its crashes.
  */
 export interface Environment {
   readonly receives: readonly string[];
   readonly initial: unknown;
-  /** The next state of the environment, and the events that it puts on the node's bus. */
+  /** Returns the next state of the environment and the events that it emits on the node's bus. */
   readonly handle: (
     environment: unknown,
     event: BusEvent,
@@ -85,33 +89,36 @@ export type Stimulus =
   | { readonly kind: 'write' }
   | { readonly kind: 'crash'; readonly durable: number }
   | { readonly kind: 'start' }
-  /** The clock advances. */
+  /** Advances the node's clock. */
   | { readonly kind: 'tick'; readonly by: number }
   | { readonly kind: 'inject'; readonly event: Emitted };
 
 export interface TurnResult {
   readonly local: NodeState;
   readonly envelopes: readonly Envelope[];
-  /** Every event on the node's bus, in order. */
+  /** All events that passed over the node's bus, in order. */
   readonly events: readonly BusEvent[];
 }
 
 export interface NodeSetup {
-  /** The concerns, in the order in which they receive an event. */
+  /** The node's machines, in the order in which they receive an event. */
   readonly concerns: Readonly<Record<string, AnyStateMachine>>;
   readonly nodes: readonly string[];
-  /** The input of each concern at a start. */
+  /** Returns the input of each machine when the node starts. */
   readonly inputs: (node: string, disk: Disk) => Readonly<Record<string, unknown>>;
-  /** What omitted concerns would emit at every start. */
+  /** Returns the events that the omitted machines would emit each time the node starts. */
   readonly startEvents: (node: string, disk: Disk) => readonly Emitted[];
-  /** Whether the model's network carries a message. All others are lost. */
+  /** Returns true if the modelled network carries a message. All other messages are discarded. */
   readonly isCarried?: (send: Send, from: string) => boolean;
-  /** How time passes. Models without it are untimed. */
+  /** The time model. If it is omitted, the model is untimed. */
   readonly time?: Time;
-  /** Marks the disk at a crash, so that properties can tell later what happened before it. */
+  /**
+   * Marks the disk when the node crashes, so that properties can later identify what happened
+   * before the crash.
+   */
   readonly markCrash?: (disk: Disk) => Disk;
   readonly environment?: Environment;
-  /** The incarnation that starts from this disk; always the first by default. */
+  /** Returns the incarnation of a node that starts from this disk. Defaults to 1. */
   readonly incarnationOf?: (disk: Disk) => number;
 }
 
@@ -160,7 +167,10 @@ export class NodeModel {
     };
   }
 
-  /** The effect of a stimulus on a node. Throws what a machine throws. */
+  /**
+   * Applies a stimulus to a node and returns the result. Propagates any error that a machine
+   * throws.
+   */
   take(local: NodeState, stimulus: Stimulus): TurnResult {
     if (stimulus.kind === 'crash') {
       const disk = local.writes.slice(0, stimulus.durable).reduce(applyWrite, local.disk);
@@ -179,7 +189,7 @@ export class NodeModel {
     return this.setup.time?.concerns.includes(concern) ?? false;
   }
 
-  /** The node after its clock has advanced without anything else happening. */
+  /** Returns the local state after the node's clock has advanced and nothing else has happened. */
   #advance(local: NodeState, by: number): NodeState {
     const { time, environment } = this.setup;
     if (!time) return local;
@@ -201,7 +211,10 @@ export class NodeModel {
     return { ...old, snapshots, deadlines };
   }
 
-  /** Where clocks run, the passing of time can make parts of a context irrelevant. */
+  /**
+   * Normalises the contexts again after a tick. With absolute clocks, elapsed time can make parts
+   * of a context irrelevant.
+   */
   #normalise(local: NodeState): NodeState {
     const snapshots = local.snapshots.map((snapshot, k) =>
       (this.machines[this.concerns[k] as string] as PureMachine).normalised(
@@ -214,7 +227,7 @@ export class NodeModel {
   }
 }
 
-/** Gives access to a node's machines by the names of their concerns. */
+/** Read access to the states and contexts of a node's machines, by machine id. */
 export class NodeView {
   readonly local: NodeState;
   readonly #model: NodeModel;
@@ -224,7 +237,7 @@ export class NodeView {
     this.local = local;
   }
 
-  /** The context of a concern; undefined when the node is down or does not have the concern. */
+  /** Returns a machine's context, or undefined if the node is down or does not run that machine. */
   contextOf(concern: string): unknown {
     const snapshot = this.local.snapshots[this.#model.concerns.indexOf(concern)];
     if (snapshot === undefined) return undefined;
@@ -238,7 +251,7 @@ export class NodeView {
   }
 }
 
-/** Later than any deadline. */
+/** A timestamp that is later than every deadline. */
 const LONG_AFTER_MS = 1e9;
 
 const byText = <T>(values: readonly T[]): T[] =>
@@ -247,7 +260,7 @@ const byText = <T>(values: readonly T[]): T[] =>
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, value]) => value);
 
-/** Handles one stimulus, until the bus and all mailboxes are empty. */
+/** Processes one stimulus to completion, until the bus and all mailboxes are empty. */
 class Turn {
   readonly #model: NodeModel;
   readonly #node: string;
@@ -259,7 +272,7 @@ class Turn {
   #disk: Disk;
   #group: string;
   #environment: unknown;
-  /** The time on the clock: zero, unless clocks run. */
+  /** The node's clock reading. It is zero unless clocks are absolute. */
   readonly #nowMs: number;
   readonly #sends: { send: Send; group: string }[] = [];
   readonly #events: BusEvent[] = [];
@@ -330,7 +343,7 @@ class Turn {
         break;
       case 'crash':
       case 'tick':
-        throw new Error('a crash or a tick is no event for the machines');
+        throw new Error('a crash or tick cannot be delivered to the machines as an event');
     }
   }
 
@@ -344,7 +357,7 @@ class Turn {
     return { local: this.#normalState(), envelopes, events: this.#events };
   }
 
-  /** The node after the stimulus, in its normal form. */
+  /** Returns the normalised local state after the stimulus. */
   #normalState(): NodeState {
     let writes = this.#writes;
     const snapshots = this.#snapshots.map((snapshot, k) => {
@@ -373,8 +386,8 @@ class Turn {
   }
 
   /**
-   * Starts the machines in the order in which actors start: all are created, and then each begins
-   * to receive and to emit.
+   * Starts the machines in the same order as XState starts actors: all are created first, and then
+   * each begins to receive and emit events.
    */
   #start(): void {
     const { setup, concerns, machines } = this.#model;
@@ -413,14 +426,17 @@ class Turn {
     this.#perform(name, effects);
   }
 
-  /** Timers come first, because XState arms them within the step and emits events after it. */
+  /**
+   * Applies the effects of a step. Timers are handled first, because XState arms them during the
+   * step and emits events after it.
+   */
   #perform(concern: string, effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.kind === 'disarm') this.#timers.delete(`${concern} ${effect.timer}`);
       if (effect.kind === 'arm') {
         const { time } = this.#model.setup;
         if (isTimed(time, concern) && !time?.runs)
-          throw new Error(`${concern} has a timer without a deadline`);
+          throw new Error(`timed machine ${concern} has a timer without a deadline`);
         const { timer: id, event } = effect;
         this.#timers.set(`${concern} ${id}`, { concern, id, event });
       }
@@ -449,8 +465,8 @@ class Turn {
   }
 
   /**
-   * The same check as in `actors/wire/wire.ts`, except that messages from every incarnation of a
-   * peer are accepted.
+   * Applies the same admission check as `actors/wire/wire.ts`, except that messages from every
+   * incarnation of a peer are accepted.
    */
   #isForUs({ message }: Envelope): boolean {
     return isOpen(message.type) || (this.#group !== '' && message.group === this.#group);

@@ -1,7 +1,7 @@
 /**
- * Computes the transitions of nodes and remembers them. Every node state, stimulus and envelope has
- * a number, and each pair of state and stimulus is computed once. A search meets few different node
- * states in many cluster states.
+ * Computes and caches local transitions. Local states, stimuli and envelopes are interned, and each
+ * pair of state and stimulus is computed only once. The cache is effective because many global
+ * states share few distinct local states.
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
@@ -14,50 +14,56 @@ import { isBeat, type Model, type Transition } from './model.ts';
 import { type NodeModel, type NodeState, NodeView, type Stimulus } from './node-model.ts';
 import type { Representatives } from './state-merging.ts';
 
-/** Something that a node may do by itself. */
+/** A local step that a node can take without receiving a message. */
 export interface Choice {
   readonly stimulus: number;
-  /** The fault it counts as, or -1. */
+  /** Index of the fault kind that the step charges to the fault budget, or -1. */
   readonly fault: number;
 }
 
-/** One way in which a node's clock may advance. */
+/** One possible advance of a node's clock. */
 export interface Tick {
   readonly by: number;
   readonly stimulus: number;
-  /** The next state. */
+  /** Id of the local state after the tick. */
   next: number;
-  /** Whether the tick makes an alarm of the node too late. */
+  /** True if the tick makes one of the node's timers later than allowed. */
   readonly isStalled: boolean;
 }
 
-/** The result of a transition. */
+/** The cached result of a local transition. */
 export interface Result {
   readonly local: number;
   readonly stimulus: number;
   next: number;
   readonly envelopes: readonly number[];
-  /** Whether it extends the history or the abstract log. */
+  /** True if the transition extends the history or affects the abstract log. */
   readonly isHistoric: boolean;
   readonly isWithin: boolean;
   isIdle: boolean;
   readonly wrong: string | undefined;
-  /** A unique number. */
+  /** Unique id of this result. */
   readonly number: number;
-  /** Whether the search has checked the `sometimes` properties on it. */
+  /**
+   * True once the search has evaluated the reachability properties (`sometimes`) on this
+   * transition.
+   */
   isSeen: boolean;
 }
 
 export class NodeTransitions {
   readonly stimuli = new Interner<Stimulus>();
   readonly envelopes = new Interner<Envelope>();
-  /** By envelope: the stimulus of receiving it, and the position of the receiver. */
+  /**
+   * For each envelope id, the id of the stimulus that delivers it. `receivers` holds the index of
+   * its receiver.
+   */
   readonly deliveries: number[] = [];
   readonly receivers: number[] = [];
   readonly #model: Model;
   readonly #nodes: NodeModel;
   readonly #locals = new Interner<NodeState>();
-  /** By state and stimulus. */
+  /** Cached results, indexed by local state and stimulus. */
   readonly #results: Map<number, Result>[] = [];
   #count = 0;
   readonly #texts = new WeakMap<object, string>();
@@ -74,7 +80,10 @@ export class NodeTransitions {
     return this.merged(this.#locals.intern(this.#textOf(local), () => local));
   }
 
-  /** An unchanged part is the same object as before, so its text is remembered. */
+  /**
+   * Returns the canonical text of a local state. Unchanged parts keep their object identity, so
+   * their texts are cached.
+   */
   #textOf({
     node,
     isUp,
@@ -104,7 +113,7 @@ export class NodeTransitions {
     return text;
   }
 
-  /** The representative of all states that behave like this one. */
+  /** Returns the representative of a local state's equivalence class. */
   merged(number: number): number {
     return this.#representatives?.get(number) ?? number;
   }
@@ -149,15 +158,15 @@ export class NodeTransitions {
     return choices;
   }
 
-  /** The choice of learning an event from the abstract log. */
+  /** Returns the local step in which a node receives an event from the abstract log. */
   choiceOf(event: Emitted, fault: FaultKind | null): Choice {
     const stimulus = this.#stimulus({ kind: 'inject', event });
     return { stimulus, fault: fault === null ? -1 : faultKinds.indexOf(fault) };
   }
 
   /**
-   * How the clock of a node may advance. It stands still in untimed models, and on a node that is
-   * down and has no environment.
+   * Returns the possible advances of a node's clock. The clock does not advance in untimed models,
+   * or on a node that is down and has no environment.
    */
   ticksOf(local: number): readonly Tick[] {
     const known = this.#ticks[local];
@@ -175,7 +184,7 @@ export class NodeTransitions {
     return ticks;
   }
 
-  /** From here on, equivalent states are merged. */
+  /** Enables state merging: from now on, each local state is replaced by its representative. */
   merge(representatives: Representatives): void {
     this.#representatives = representatives;
     for (const ticks of this.#ticks) {
@@ -210,7 +219,7 @@ export class NodeTransitions {
     for (const event of requests?.(view) ?? [])
       choices.push([{ kind: 'inject', event }, 'requests']);
     if (mayCrash?.(view) ?? true) {
-      // Batches are written in order, so a crash leaves a prefix of them.
+      // Batches are written in order, so a crash persists a prefix of the pending writes.
       for (let durable = 0; durable <= writes.length; durable += 1) {
         choices.push([{ kind: 'crash', durable }, 'crashes']);
       }
@@ -218,7 +227,10 @@ export class NodeTransitions {
     return choices;
   }
 
-  /** The full transition behind a result. It is computed again, because it is seldom needed. */
+  /**
+   * Returns the full transition for a result. It is recomputed rather than cached, because it is
+   * rarely needed.
+   */
   transitionOf({ local, stimulus }: Pick<Result, 'local' | 'stimulus'>): Transition {
     const before = this.view(local);
     const taken = this.stimuli.of(stimulus);
@@ -232,7 +244,7 @@ export class NodeTransitions {
         events,
       };
     } catch (error) {
-      const wrong = `${before.local.node} fails: ${error instanceof Error ? error.stack : error}`;
+      const wrong = `${before.local.node} threw an error: ${error instanceof Error ? error.stack : error}`;
       return { before, stimulus: taken, after: before, envelopes: [], events: [], wrong };
     }
   }

@@ -1,8 +1,8 @@
 /**
  * Runs one machine as a pure function of snapshot and event. XState's `transition()` does the same
- * (xstate 5.33, `createInertActorScope`), but creating its scope costs more than the step itself.
- * Here all steps share one inert scope, and their results are remembered. The machine's effects are
- * returned as data.
+ * (xstate 5.33, `createInertActorScope`), but creating its actor scope costs more than the step
+ * itself. Here, all steps share one inert scope, and their results are cached. The machine's side
+ * effects are returned as data.
  */
 import {
   type AnyActorScope,
@@ -18,19 +18,22 @@ import { compileCopy } from '../stepper/compiled-copies.ts';
 import type { Normalise } from './context-normal-form.ts';
 import { Interner } from './interner.ts';
 
-/** What a step asks its surroundings to do, in order. */
+/** A side effect that a step requests. Effects are listed in execution order. */
 export type Effect =
   | { readonly kind: 'emit'; readonly event: Emitted }
   | { readonly kind: 'arm'; readonly timer: string; readonly event: EventObject }
   | { readonly kind: 'disarm'; readonly timer: string };
 
 export interface Step {
-  /** The number of the next snapshot. */
+  /** Interned id of the next snapshot. */
   readonly snapshot: number;
   readonly effects: readonly Effect[];
 }
 
-/** Leaves out the timing, which is equal in all contexts of a machine. */
+/**
+ * Returns the key by which snapshots are compared. It omits `timing`, which is the same in all
+ * contexts of a machine.
+ */
 const comparable = (snapshot: AnyMachineSnapshot): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;
   return canonicalText([snapshot.value, context]);
@@ -45,11 +48,11 @@ const effectOf = ({ type, params }: ExecutableActionObject): Effect | undefined 
   };
   if (type === 'xstate.emit') return { kind: 'emit', event: event as Emitted };
   if (type === 'xstate.cancel') return { kind: 'disarm', timer: sendId };
-  // An event raised without a delay was handled within the step.
+  // An event raised without a delay has already been processed within the step.
   if (type === 'xstate.raise') {
     return delay === undefined ? undefined : { kind: 'arm', timer: id, event };
   }
-  throw new Error(`a concern may not ${type}: the search cannot follow it`);
+  throw new Error(`the model checker does not support the action ${type}`);
 };
 
 const SNAPSHOTS_MAX = 2 ** 24;
@@ -59,7 +62,7 @@ export class PureMachine {
   readonly #machine: AnyStateMachine;
   readonly #snapshots = new Interner<AnyMachineSnapshot>();
   readonly #normalise: Normalise | undefined;
-  /** By the event's text, then by snapshot. */
+  /** Cached steps, indexed by the event's canonical text and then by snapshot id. */
   readonly #steps = new Map<string, Map<number, Step>>();
   readonly #normalised = new Map<number, number>();
   #scope: AnyActorScope | undefined;
@@ -75,7 +78,10 @@ export class PureMachine {
     return this.#perform(() => this.#machine.getInitialSnapshot(scope, input));
   }
 
-  /** Throws what the machine throws. `text` is the canonical text of the event. */
+  /**
+   * Applies an event to a snapshot. `text` is the canonical text of the event. Propagates any error
+   * that the machine throws.
+   */
   step(snapshot: number, event: EventObject, text: string): Step {
     const steps = this.#steps.get(text) ?? new Map<number, Step>();
     const known = steps.get(snapshot);
@@ -87,7 +93,10 @@ export class PureMachine {
     return step;
   }
 
-  /** The snapshot with its context in normal form. Its tickets are lowered by `answered`. */
+  /**
+   * Returns the id of the snapshot with a normalised context, in which `ticketOffset` is subtracted
+   * from every ticket.
+   */
   normalised(snapshot: number, answered: number, nowMs = 0): number {
     if (!this.#normalise) return snapshot;
     const key = (nowMs * TICKETS_MAX + answered) * SNAPSHOTS_MAX + snapshot;
@@ -100,7 +109,7 @@ export class PureMachine {
     return rested;
   }
 
-  /** The same state with another context. */
+  /** Returns the id of a snapshot with the same state value and the given context. */
   withContext(snapshot: number, context: object): number {
     const { value } = this.#snapshots.of(snapshot);
     return this.#number(this.#machine.resolveState({ value, context }) as AnyMachineSnapshot);
@@ -110,7 +119,7 @@ export class PureMachine {
     return this.#snapshots.of(snapshot).context;
   }
 
-  /** The state as a path: `follower.voting`. */
+  /** Returns the state value as a dotted path, such as `follower.voting`. */
   stateOf(snapshot: number): string {
     const path = (value: unknown): string =>
       typeof value === 'string'

@@ -1,12 +1,13 @@
 /**
- * Computes every state that each node could reach if any envelope could arrive at any moment, and
- * every envelope that could ever be sent. This covers more than the search can reach. It is still
- * small, because the states of the nodes add up here, while they multiply in a search.
+ * Computes every local state that each node could reach if any message could arrive at any time,
+ * and every message that could ever be sent. This over-approximates what the search can reach. The
+ * result is still small, because its size is the sum of the nodes' state counts, whereas the global
+ * state space grows with their product.
  */
 import { faultKinds } from './fault-budget.ts';
 import type { NodeTransitions, Result } from './node-transitions.ts';
 
-/** Which kind of fault a step needs: none, a crash or a timeout. */
+/** The fault that a transition requires, as a bit mask: none, a crash or a timeout. */
 export const [ALWAYS, BY_CRASH, BY_TIMEOUT] = [0, 1, 2];
 
 export interface Edge {
@@ -14,16 +15,19 @@ export interface Edge {
   readonly needs: number;
 }
 
-/** The states of one node, by number, and the transitions between them. */
+/** The state graph of one node: its local state ids and the transitions between them. */
 export interface NodeGraph {
   readonly edges: ReadonlyMap<number, readonly Edge[]>;
 }
 
 export interface Reachability {
   readonly graphs: readonly NodeGraph[];
-  /** Every envelope that could be sent. */
+  /** Ids of all envelopes that could be sent. */
   readonly envelopes: readonly number[];
-  /** The effect of an envelope on a state of its receiver; undefined if it has none. */
+  /**
+   * Returns the effect of a message on a local state of its receiver, or undefined if it has no
+   * effect.
+   */
   readonly effectOf: (local: number, envelope: number) => Result | undefined;
 }
 
@@ -32,13 +36,13 @@ const needsOf = (fault: number): number => {
   return fault === faultKinds.indexOf('timeouts') ? BY_TIMEOUT : ALWAYS;
 };
 
-/** Where a search starts: the state of each node, and the envelopes in flight. */
+/** The initial state of a search: the local state of each node and the in-flight messages. */
 export interface SearchStart {
   readonly locals: readonly number[];
   readonly envelopes: readonly number[];
 }
 
-/** Returns undefined when it takes more than `stepsMax` steps. */
+/** Runs the reachability analysis. Returns undefined if it needs more than `stepsMax` steps. */
 export const findReachable = (
   transitions: NodeTransitions,
   beginning: SearchStart,
@@ -54,7 +58,10 @@ class ReachabilitySearch implements Reachability {
   readonly #transitions: NodeTransitions;
   readonly #known = new Set<number>();
   readonly #envelopesTo: readonly number[][];
-  /** A node, its state, and an envelope for it, or -1 for what the node does by itself. */
+  /**
+   * Work list of [node, local state, envelope id]. An envelope id of -1 means the node's local
+   * steps.
+   */
   readonly #waiting: [number, number, number][] = [];
 
   constructor(transitions: NodeTransitions, { locals, envelopes }: SearchStart) {

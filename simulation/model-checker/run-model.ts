@@ -1,14 +1,17 @@
-/** Searches one model exhaustively, reports progress and speed, and draws any counterexample. */
+/**
+ * Checks one model exhaustively, reports progress and throughput, and renders the counterexample,
+ * if any.
+ */
 
 import { explore, type SearchResult } from './breadth-first-search.ts';
 import { StateSpace } from './cluster-state-space.ts';
 import { diagramOf } from './counterexample-diagram.ts';
 import type { Bounds, Counts, Model } from './model.ts';
 
-/** How often long work reports its progress. In milliseconds. */
+/** Minimum interval between progress reports. */
 const PROGRESS_MS = 2_000;
 
-/** The progress of a search. */
+/** A progress report from a running search. */
 export interface SearchProgress {
   readonly kind: 'progress';
   readonly name: string;
@@ -17,7 +20,7 @@ export interface SearchProgress {
   readonly statesPerCpuSecond: number;
 }
 
-/** The result of a search. */
+/** The result of checking one model. */
 export interface ModelResult {
   readonly kind: 'model';
   readonly name: string;
@@ -28,13 +31,13 @@ export interface ModelResult {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
-  /** Moves that the bounds forbid. */
+  /** Number of transitions that the bounds pruned. */
   readonly cut: number;
   readonly cpuSeconds: number;
   readonly statesPerCpuSecond: number;
   /** The recorded size of the state space, if the model has one. */
   readonly known?: Counts;
-  /** Conditions that must occur in some state, and whether they did. */
+  /** For each reachability property, whether the search satisfied it. */
   readonly sometimes: Readonly<Record<string, boolean>>;
   readonly wrong?: string;
   readonly diagram?: string;
@@ -43,7 +46,9 @@ export interface ModelResult {
 const rate = (states: number, cpuSeconds: number): number =>
   Math.round(states / Math.max(cpuSeconds, 0.001));
 
-/** The clocks that measure a search. The host provides them, because this module uses no Node API. */
+/**
+ * Clocks for measuring a search. The caller provides them, because this module uses no Node.js API.
+ */
 export interface SearchClock {
   nowMs(): number;
   cpuSeconds(): number;
@@ -91,8 +96,9 @@ export const runModel = (
 };
 
 /**
- * A model is verified when its states were exhausted without a violation, and every condition that
- * must occur did. Otherwise the model could hold only because nothing happens in it.
+ * Returns true if the search exhausted the state space without a violation and satisfied every
+ * reachability property. Without the second condition, a model in which nothing happens would pass
+ * vacuously.
  */
 export const isVerified = ({ verdict, sometimes }: ModelResult): boolean =>
   verdict === 'exhausted' && Object.values(sometimes).every(Boolean);

@@ -1,12 +1,13 @@
 /**
- * Encodes a cluster state as words: the nodes, the history, the fault budget, and the envelopes in
- * ascending order. Each envelope's number is stored plus one, because 0 stands for none.
+ * Encodes a global state as a state vector of 32-bit words: the local states, the history, the
+ * fault budget, and the in-flight envelopes in ascending order. An envelope is stored as its id
+ * plus one, because 0 marks an empty slot.
  */
 export interface Layout {
   readonly nodes: number;
   readonly history: number;
   readonly budget: number;
-  /** The position of the first envelope. */
+  /** Index of the first envelope in the state vector. */
   readonly bag: number;
   readonly width: number;
 }
@@ -19,7 +20,7 @@ export const layoutOf = (nodes: number, envelopes: number): Layout => ({
   width: nodes + 2 + envelopes,
 });
 
-/** Inserts envelopes into a state in ascending order. */
+/** Writes the message bag of a state vector, inserting envelopes in ascending order. */
 export class Bag {
   readonly #layout: Layout;
   #state: Int32Array = new Int32Array(0);
@@ -50,7 +51,7 @@ export class Bag {
     this.#count += 1;
   }
 
-  /** Clears the remaining words. Returns false when the envelopes did not fit. */
+  /** Clears the unused slots. Returns false if the envelopes did not fit. */
   end(): boolean {
     this.#state.fill(0, this.#layout.bag + this.#count);
     return !this.#isFull;

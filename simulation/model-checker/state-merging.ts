@@ -1,10 +1,11 @@
 /**
- * Merges node states that no cluster can tell apart, by partition refinement (Moore 1956) over the
- * reachable states. Two states are equivalent when the invariants see no difference and every
- * stimulus has equal effects: it sends the same envelopes, extends the history in the same way,
- * violates the same properties and leads to equivalent states.
+ * Merges local states that are observationally equivalent, by partition refinement (Moore 1956)
+ * over the reachable states. Two states are equivalent if the invariants cannot distinguish them
+ * and every stimulus has the same effect on both: it sends the same messages, extends the history
+ * in the same way, violates the same properties and leads to equivalent states.
  *
- * Data that no guard will read again is thereby ignored, and nobody has to declare it dead by hand.
+ * This eliminates data that no guard will read again, without the need to declare dead variables by
+ * hand.
  */
 
 import { historyText } from './history-variables.ts';
@@ -12,10 +13,13 @@ import { Interner } from './interner.ts';
 import type { NodeTransitions, Result } from './node-transitions.ts';
 import type { Reachability } from './reachable-node-states.ts';
 
-/** The smallest equivalent state for each state. */
+/** Maps each local state id to the smallest id in its equivalence class. */
 export type Representatives = ReadonlyMap<number, number>;
 
-/** `looksOf` returns the number of what the invariants see of a state. */
+/**
+ * Computes the representative of each reachable local state. `summaryIdOf` returns the id of the
+ * part of a state that the invariants read.
+ */
 export const findRepresentatives = (
   reachability: Reachability,
   transitions: NodeTransitions,
@@ -40,13 +44,16 @@ export const findRepresentatives = (
 };
 
 interface Behaviour {
-  /** The number of everything that can be observed at once. */
+  /** Interned id of everything that is observable in this state and in one step from it. */
   readonly observable: number;
-  /** Positions of the next states, in the order of the stimuli. */
+  /** Indices of the successor states, in the order of the stimuli. */
   readonly next: readonly number[];
 }
 
-/** An envelope without effect leads back to the same state. */
+/**
+ * Computes the observable behaviour of each local state. A message that has no effect is a
+ * self-loop.
+ */
 const behavioursOf = (
   locals: readonly number[],
   envelopes: readonly number[],
@@ -67,7 +74,7 @@ const behavioursOf = (
     const text = `${looksOf(local)}|${stimuli.join()}|${stalls}|${seen}`;
     return {
       observable: observables.intern(text, () => text),
-      // All states beyond the bounds are treated as one.
+      // All states outside the bounds are treated as a single state.
       next: results.map(({ next, isWithin }) => (isWithin ? (positions.get(next) as number) : -1)),
     };
   });
@@ -82,8 +89,8 @@ const resultText = (transitions: NodeTransitions, result: Result): string => {
 };
 
 /**
- * The class of each state. Classes are refined until all states of a class lead to the same
- * classes.
+ * Returns the equivalence class of each state. Classes are split until all states in a class have
+ * successors in the same classes.
  */
 const refine = (behaviours: readonly Behaviour[]): readonly number[] => {
   let classes = behaviours.map(({ observable }) => observable);

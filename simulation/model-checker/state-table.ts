@@ -1,7 +1,7 @@
 /**
- * Stores states of equal width once each and numbers them. The words are in large blocks and are
- * found by open addressing. Millions of states therefore need no objects, and there is nothing to
- * garbage-collect.
+ * The set of visited states. It stores each fixed-width state vector once and assigns it an id.
+ * Vectors are packed into large typed arrays and indexed by an open-addressing hash table, so
+ * millions of states need no objects and cause no garbage collection.
  */
 const BLOCK_BITS = 14;
 const BLOCK = 1 << BLOCK_BITS;
@@ -9,7 +9,7 @@ const BLOCK = 1 << BLOCK_BITS;
 export class StateTable {
   readonly #width: number;
   readonly #blocks: Int32Array[] = [];
-  /** The number of the state plus one, or 0 for an empty slot. */
+  /** Hash table slots. Each holds a state's id plus one, or 0 if it is empty. */
   #slots = new Int32Array(1 << 16);
   #size = 0;
 
@@ -22,15 +22,15 @@ export class StateTable {
   }
 
   /**
-   * The number of a state. If it is not stored, the result is `-1 - number` with the number that it
-   * would get.
+   * Returns the id of a state. If the state is not stored, returns `-1 - id`, where `id` is the id
+   * that it would be assigned.
    */
   find(state: Int32Array): number {
     const id = (this.#slots[this.#slotOf(state)] as number) - 1;
     return id >= 0 ? id : -1 - this.#size;
   }
 
-  /** Stores a new state and returns its number. */
+  /** Stores a new state and returns its id. */
   add(state: Int32Array): number {
     if ((this.#size + 1) * 2 > this.#slots.length) this.#grow();
     const id = this.#size++;
@@ -41,14 +41,14 @@ export class StateTable {
     return id;
   }
 
-  /** The words of a state. They belong to the table, so callers must not change them. */
+  /** Returns a state vector as a view into the table's memory. Callers must not modify it. */
   at(id: number): Int32Array {
     const block = this.#blocks[id >>> BLOCK_BITS] as Int32Array;
     const start = (id & (BLOCK - 1)) * this.#width;
     return block.subarray(start, start + this.#width);
   }
 
-  /** The slot of a state, or the empty slot where it belongs. */
+  /** Returns the slot that holds a state, or the empty slot where the state would be inserted. */
   #slotOf(state: Int32Array): number {
     const mask = this.#slots.length - 1;
     let slot = hashOf(state) & mask;
@@ -74,7 +74,10 @@ export class StateTable {
   }
 }
 
-/** FNV-1a over words, with the final mix of MurmurHash3, because the low bits choose the slot. */
+/**
+ * Hashes a state vector with FNV-1a over 32-bit words. The MurmurHash3 finaliser is applied because
+ * the low bits select the slot.
+ */
 const hashOf = (state: Int32Array): number => {
   let hash = 0x811c9dc5;
   for (let word = 0; word < state.length; word += 1) {

@@ -1,7 +1,7 @@
 /**
- * All models, in the order in which `greenwave check` searches them. Each model states its bounds.
- * `counts` is the size of its complete search. A change to a machine that adds or removes behaviour
- * is therefore noticed even when it violates no property.
+ * All models, in the order in which `greenwave check` runs them. Each model declares its bounds
+ * and, in `counts`, the size of its complete state space. A change that adds or removes behaviour
+ * in a machine is therefore detected even if it violates no property.
  */
 import type { Model } from '../model.ts';
 import { electionModel } from './election.ts';
@@ -14,7 +14,7 @@ import { votersModel } from './voters.ts';
 
 const three = ['a', 'b', 'c'];
 
-/** One new term: which node may lead it, whichever crashes. */
+/** Checks which node can become leader of one new term, when any node may crash. */
 const election = electionModel({
   name: 'election',
   title: 'three nodes, one new term',
@@ -33,8 +33,8 @@ const election = electionModel({
 });
 
 /**
- * A second leader after the first. This takes two nodes that stand in turn, or one that stands and
- * two silence timeouts.
+ * Checks the election of a second leader after the first. This requires two successive candidates,
+ * or one candidate and two leader timeouts.
  */
 const elections = electionModel({
   name: 'elections',
@@ -53,7 +53,7 @@ const elections = electionModel({
   counts: { states: 3_559_734, transitions: 20_578_326, depth: 31 },
 });
 
-/** Two of five nodes may fail, so two majorities can have a single node in common. */
+/** A five-node cluster tolerates two failures, so two majorities can overlap in only one node. */
 const electionOfFive = electionModel({
   name: 'election-of-five',
   title: 'five nodes, one new term',
@@ -72,12 +72,12 @@ const electionOfFive = electionModel({
 });
 
 /**
- * One leader after another, with two entries from clients. The first entry is committed but has not
- * reached every node, and the second is in flight.
+ * Checks a leader change with two client entries. The first entry is committed but not replicated
+ * to every node, and the second is in flight.
  */
 const replica = replicaModel({
   name: 'replica',
-  title: 'three nodes, two entries, one change of leader',
+  title: 'three nodes, two entries, one leader change',
   nodes: three,
   termMax: 2,
   entriesMax: 4,
@@ -101,10 +101,10 @@ const replica = replicaModel({
   counts: { states: 5_051_824, transitions: 31_593_341, depth: 37 },
 });
 
-/** Two leaders of two terms, each of which removes a voter. */
+/** Checks two leaders in different terms, each of which removes a voter. */
 const voters = votersModel({
   name: 'voters',
-  title: 'four voters, two leaders that each take one out',
+  title: 'four voters, two leaders that each remove a voter',
   standing: ['a'],
   bounds: {
     crashes: 1,
@@ -118,10 +118,10 @@ const voters = votersModel({
   counts: { states: 1_825_753, transitions: 10_050_929, depth: 37 },
 });
 
-/** The first leader adds a learner, and the second removes a voter. */
+/** The first leader promotes a learner to voter, and the second leader removes a voter. */
 const votersAdded = votersModel({
   name: 'voters-added',
-  title: 'four voters, a leader that adds a learner, and another that takes a voter out',
+  title: 'four voters, one leader that promotes a learner and another that removes a voter',
   standing: ['a'],
   adds: true,
   bounds: {
@@ -136,10 +136,10 @@ const votersAdded = votersModel({
   counts: { states: 1_243_744, transitions: 7_285_456, depth: 44 },
 });
 
-/** One ballot, and another one that must adopt what the first may have chosen. */
+/** Checks that a later bootstrap ballot adopts the value that an earlier ballot may have chosen. */
 const genesis = genesisModel({
   name: 'genesis',
-  title: 'three nodes without a group, three ballots',
+  title: 'cluster bootstrap with three nodes and three ballots',
   nodes: three,
   rounds: { a: 1, b: 2 },
   bounds: {
@@ -154,10 +154,12 @@ const genesis = genesisModel({
   counts: { states: 3_226_197, transitions: 15_086_138, depth: 46 },
 });
 
-/** One leader after another. The second continues the rights of way on its own clock. */
+/**
+ * Checks a leader change in which the new leader continues to grant rights of way on its own clock.
+ */
 const rights = rightsModel({
   name: 'rights',
-  title: 'two nodes of one intersection whose clocks drift, one change of leader',
+  title: 'two nodes at one intersection, clock drift, one leader change',
   termMax: 2,
   entriesMax: 4,
   standing: ['b'],
@@ -179,10 +181,10 @@ const rights = rightsModel({
   counts: { states: 1_022_651, transitions: 2_870_206, depth: 31 },
 });
 
-/** Either node crashes at any moment, and either may lead afterwards. */
+/** Either node may crash at any time, and either may be the leader afterwards. */
 const rightsRestarted = rightsModel({
   name: 'rights-restarted',
-  title: 'two nodes of one intersection, a crash of each, one change of leader',
+  title: 'two nodes at one intersection, a crash of either node, one leader change',
   termMax: 2,
   entriesMax: 5,
   standing: ['b'],
@@ -204,10 +206,10 @@ const rightsRestarted = rightsModel({
   counts: { states: 590_316, transitions: 1_869_766, depth: 38 },
 });
 
-/** A holder that releases its right of way, crashes and restarts. */
+/** Checks a node that releases its right of way, crashes and restarts. */
 const rightsCalled = rightsModel({
   name: 'rights-called',
-  title: 'two nodes of one intersection, a preemption, a crash',
+  title: 'two nodes at one intersection, one preemption, one crash',
   termMax: 1,
   entriesMax: 5,
   standing: [],
@@ -229,10 +231,13 @@ const rightsCalled = rightsModel({
   counts: { states: 530_622, transitions: 1_633_555, depth: 43 },
 });
 
-/** A turn that loses its protection as the other node's group starts. */
+/**
+ * Checks a protected turn that becomes permissive when the other node's signal group turns green.
+ */
 const rightsTurned = rightsModel({
   name: 'rights-turned',
-  title: 'two nodes of one intersection, a protected turn that then yields, one change of leader',
+  title:
+    'two nodes at one intersection, a protected turn that becomes permissive, one leader change',
   termMax: 2,
   entriesMax: 4,
   standing: ['b'],
@@ -255,10 +260,10 @@ const rightsTurned = rightsModel({
   counts: { states: 1_027_100, transitions: 2_878_269, depth: 31 },
 });
 
-/** People order yellow flash, and signals again. */
+/** An operator orders flashing amber, and then a return to normal operation. */
 const rightsOrdered = rightsModel({
   name: 'rights-ordered',
-  title: 'two nodes of one intersection, yellow flash by order and back',
+  title: 'two nodes at one intersection, an operator override to flashing amber and back',
   termMax: 1,
   entriesMax: 7,
   standing: [],
@@ -281,10 +286,10 @@ const rightsOrdered = rightsModel({
   counts: { states: 665_332, transitions: 2_445_283, depth: 46 },
 });
 
-/** A node learns late that signals are ordered again. */
+/** One node learns late that the flashing override has ended. */
 const rightsResumed = rightsModel({
   name: 'rights-resumed',
-  title: 'two nodes of one intersection, from yellow flash back to signals',
+  title: 'two nodes at one intersection, return from flashing amber to normal operation',
   termMax: 1,
   entriesMax: 3,
   standing: [],

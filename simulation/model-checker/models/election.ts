@@ -1,6 +1,7 @@
 /**
- * The models of the election. Each node runs the real election and the real failure detector. The
- * nodes' logs differ, so that it matters which log is up to date. The logs do not grow.
+ * Models of leader election. Each node runs the real election machine and the real failure
+ * detector. The nodes' logs differ, so that the up-to-date check affects the votes. The logs do not
+ * grow.
  */
 
 import { type Context as Election, electionMachine } from '../../../machines/consensus/election.ts';
@@ -22,10 +23,13 @@ export const votersOf = (nodes: readonly string[]): Voter[] =>
 
 export const self = (node: string) => ({ id: node, store: storeOf(node), timing });
 
-/** The initial term of all nodes, because their logs have entries of it. */
+/** The initial term of all nodes. Their logs contain entries of this term. */
 const FIRST_TERM = 1;
 
-/** The last node's log ends one entry before the others. */
+/**
+ * Returns the index and term of a node's last log entry. The last node's log is one entry shorter
+ * than the others.
+ */
 const logEndOf = (node: string, nodes: readonly string[]): { index: number; term: number } =>
   node === nodes.at(-1) ? { index: 1, term: FIRST_TERM } : { index: 2, term: FIRST_TERM };
 
@@ -46,15 +50,18 @@ const setupOf = (nodes: readonly string[]): NodeSetup => ({
     election: { ...self(node), stored: recover(disk).vote },
   }),
   startEvents: (node) => feedsOf(node, nodes),
-  // Heartbeats of followers only tell a leader that it still has a quorum. Without time, that may
-  // always be so.
+  // Follower heartbeats are omitted. They only confirm to the leader that it still has a quorum,
+  // which an untimed model always allows.
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
 });
 
 const electionOf = (view: NodeView): Election | undefined =>
   view.contextOf('election') as Election | undefined;
 
-/** Whether a node is in a term up to `termMax` and does not poll for a later one. */
+/**
+ * Returns true if a node's term is at most `termMax` and the node has not started a pre-vote for a
+ * later term.
+ */
 export const isInTerm = (view: NodeView, termMax: number): boolean => {
   const term = electionOf(view)?.term ?? 0;
   return term < termMax || (term === termMax && view.stateOf('election') !== 'prospective');
@@ -85,7 +92,7 @@ const sometimes: Model['sometimes'] = {
   'a claim is made': (transition) => sends(transition, 'election.claim'),
 };
 
-/** Reached only with a second new term. */
+/** Reachability properties that require a second new term. */
 const sometimesLater: Model['sometimes'] = {
   'a leader is elected in a second new term': (transition) =>
     isLed(transition) && (electionOf(transition.after)?.term ?? 0) > FIRST_TERM + 1,
@@ -104,8 +111,8 @@ export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
   ...rest,
   setup: setupOf(nodes),
   limits: [
-    `terms ${FIRST_TERM + 1} to ${termMax}, and no polls for later ones`,
-    'beats only of those who lead',
+    `terms ${FIRST_TERM + 1} to ${termMax}, with no pre-votes for later terms`,
+    'only leaders send heartbeats',
   ],
   disks: (): Disk => ({ vote: { term: FIRST_TERM, votedFor: null } }),
   isWithin: (view) => isInTerm(view, termMax),

@@ -1,9 +1,11 @@
 /**
- * The model of the electorate, with time. A leader has five voters. Its peers fail and return at
- * any moment, and it retires and promotes them once they have settled.
+ * Timed model of the electorate machine, which manages the set of voters. A leader starts with five
+ * voters. Its peers fail and recover at any time, and the leader removes or promotes a peer once
+ * its status has been stable for `settleMs`.
  *
- * The replica is left out: a change that the leader wants may take effect at any moment, or never.
- * The untimed models check that such changes happen one by one and keep committed entries.
+ * The replica is omitted: a voter change that the leader requests may take effect at any time, or
+ * never. The untimed models check that such changes happen one at a time and preserve committed
+ * entries.
  */
 
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
@@ -22,7 +24,7 @@ import { votersOf } from './election.ts';
 const LEADER = 'a';
 const timing = { ...lan(), settleMs: 2, retryMs: 1 };
 const LATENESS_MAX = 1;
-/** The number of voters never falls below this because of failures. */
+/** Failures never reduce the number of voters below this minimum. */
 const VOTERS_KEPT = 3;
 
 const electorateOf = (view: NodeView) => view.contextOf('electorate') as Context;
@@ -39,13 +41,16 @@ const failed = (peer: string): Emitted => ({
   type: 'membership.left',
   peer,
   how: 'failed',
-  reason: 'it is silent',
+  reason: 'it is unresponsive',
 });
 
 const isHere = ({ peers, id }: Context, { node }: Voter): boolean =>
   node === id || valueAt(peers, node)?.standing === 'here';
 
-/** Computed here again, because the machine's own computation is what is being checked. */
+/**
+ * Returns true if a voter's status has been stable for `settleMs`. Implemented independently of the
+ * machine, because the machine's logic is under test.
+ */
 const hasSettled = ({ peers, ledAt, id }: Context, { node }: Voter): boolean =>
   node === id || (valueAt(peers, node)?.sinceAt ?? ledAt) <= -timing.settleMs;
 
@@ -57,7 +62,7 @@ const changeOf = ({ events }: Transition): readonly Voter[] | undefined =>
 const without = (some: readonly Voter[], others: readonly Voter[]) =>
   some.filter(({ node }) => !others.some((other) => other.node === node));
 
-/** What every change of voters must satisfy. */
+/** Checks the safety conditions that every voter change must satisfy. */
 const changesAreSafe = (transition: Transition): string | undefined => {
   const next = changeOf(transition);
   if (!next) return undefined;
@@ -65,30 +70,31 @@ const changesAreSafe = (transition: Transition): string | undefined => {
   const livingOf = (voters: readonly Voter[]) =>
     voters.filter((voter) => isHere(context, voter)).length;
   const living = livingOf(next);
-  // Without a majority of running voters nothing can be committed, so a change cannot make it
-  // worse.
+  // Without a majority of live voters nothing can be committed, so a change cannot reduce
+  // availability further.
   const couldCommit = livingOf(context.voters) * 2 > context.voters.length;
   if (couldCommit && living * 2 <= next.length)
     return `only ${living} of ${next.length} voters would be alive`;
   for (const voter of without(context.voters, next)) {
     if (next.length < VOTERS_KEPT) return `only ${next.length} voters would be left`;
     const isSpare = living === next.length;
-    if (isHere(context, voter) && !isSpare) return `${voter.node} is retired, and is alive`;
+    if (isHere(context, voter) && !isSpare)
+      return `${voter.node} is removed from the voters although it is alive`;
     if (!isHere(context, voter) && !hasSettled(context, voter)) {
-      return `${voter.node} is retired before it has been gone for long`;
+      return `${voter.node} is removed from the voters before it has been down for settleMs`;
     }
   }
   const hasty = without(next, context.voters).find(
     (voter) => !isHere(context, voter) || !hasSettled(context, voter),
   );
-  return hasty && `${hasty.node} is promoted before it has been here for long`;
+  return hasty && `${hasty.node} is promoted to voter before it has been up for settleMs`;
 };
 
 interface Options {
   readonly name: string;
   readonly title: string;
   readonly members: readonly string[];
-  /** Members that fail and return. The others stay. */
+  /** Members that may fail and recover. All other members stay up. */
   readonly unstable: readonly string[];
   readonly bounds: Bounds;
   readonly counts?: Counts;
@@ -115,10 +121,10 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
       time: { concerns: ['electorate'], advances: [1], latenessMax: LATENESS_MAX },
     },
     limits: [
-      `a voter settles in ${timing.settleMs}; it is looked every ${timing.retryMs}`,
-      `alarms at most ${LATENESS_MAX} late, but where the node is stalled; ticks without bound`,
-      `only ${unstable.join(', ')} come and go, and each is counted as a request`,
-      'one node, so that nothing can be lost or doubled',
+      `a voter's status is stable after ${timing.settleMs} time units; the check interval is ${timing.retryMs}`,
+      `timer lateness is at most ${LATENESS_MAX} unless the node is stalled; ticks are unbounded`,
+      `only ${unstable.join(', ')} fail and recover; each failure or recovery counts as a request`,
+      'only the leader is modelled, so no messages are lost or duplicated',
     ],
     requests: (view) => {
       const context = electorateOf(view);
@@ -131,7 +137,7 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
         : turns;
     },
     stepProperties: [changesAreSafe],
-    // The reductions gain nothing, because the states of a single node are the whole search.
+    // Disable the reductions: with a single node, its local states are the whole state space.
     reachabilityStepsMax: 0,
     summary: () => null,
     sometimes: {
@@ -159,7 +165,7 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
 
 export const electorate = electorateModel({
   name: 'electorate',
-  title: 'a leader and its five voters, which fail and come back, where time passes',
+  title: 'timed model of a leader and five voters that fail and recover',
   members: ['a', 'b', 'c', 'd', 'e'],
   unstable: ['b', 'c', 'd'],
   bounds: {

@@ -1,9 +1,10 @@
 /**
- * The model of genesis, the bootstrap of a cluster. Nodes of one district have met and have no
- * group. Each may propose, in every order, and one may crash. `expect` counts them all.
+ * Model of cluster bootstrap (the `genesis` machine). The nodes of one district have discovered
+ * each other and belong to no cluster. Each node may propose, in any order, and one node may crash.
+ * `expect` is the total number of nodes.
  *
- * A group is founded once a node holds it in memory or on its disk, and what is on a disk stays
- * there. That no two groups are ever founded is therefore an invariant of single states.
+ * A cluster exists once a node holds its id in memory or on disk, and an id on disk is never
+ * removed. The property that at most one cluster is ever created is therefore a state invariant.
  */
 
 import { type Context as Genesis, genesisMachine } from '../../../machines/membership/genesis.ts';
@@ -53,12 +54,15 @@ const setupOf = (nodes: readonly string[]): NodeSetup => ({
 });
 
 /**
- * The key under which a disk records what its node had accepted when it crashed. No machine reads
- * it.
+ * Disk key that records the ballot that a node had accepted when it crashed. No machine reads this
+ * key.
  */
 const BEFORE_CRASH = 'before crash';
 
-/** Whether a node, in its own ballot, proposes what it had accepted before it crashed. */
+/**
+ * Returns true if a node proposes, in its own ballot, the value that it had accepted before it
+ * crashed.
+ */
 const takesUpAfterCrash = ({ before, after }: Transition): boolean => {
   const [was, is] = [genesisOf(before)?.accepted, genesisOf(after)?.accepted];
   const mark = before.local.disk[BEFORE_CRASH] as Ballot | undefined;
@@ -75,40 +79,42 @@ const takesUpAfterCrash = ({ before, after }: Transition): boolean => {
 const genesisOf = (view: NodeView): Genesis | undefined =>
   view.contextOf('genesis') as Genesis | undefined;
 
-/** The group that a node holds, in memory or on its disk. */
+/** Returns the id of the cluster that a node holds in memory or on disk. */
 const groupOf = (view: NodeView): string =>
   genesisOf(view)?.group || (recover(view.local.disk).group?.group ?? '');
 
 const onlyOneGroup = (groups: readonly unknown[]): string | undefined => {
   const founded = [...new Set(groups.filter((group) => group !== ''))];
-  return founded.length > 1 ? `two groups are founded: ${founded.join(' and ')}` : undefined;
+  return founded.length > 1
+    ? `two clusters were bootstrapped: ${founded.join(' and ')}`
+    : undefined;
 };
 
-/** A promise on disk is never withdrawn (Paxos Made Simple, section 2.2, P1a). */
+/** A persisted promise is never withdrawn (Paxos Made Simple, section 2.2, P1a). */
 const promisesStand = ({ before, after }: Transition): string | undefined => {
   const [was, is] = [before, after].map(({ local }) => recover(local.disk).ballot?.promised);
   if (compareBallots(is ?? null, was ?? null) >= 0) return undefined;
-  return `${after.local.node} forgets a promise that is on its disk`;
+  return `${after.local.node} withdraws a persisted promise`;
 };
 
-/** Every promise or acceptance that a node sends is on its disk. */
+/** A node persists every promise and acceptance before sending it. */
 const wordsAreWritten = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const { promised = null, accepted = null } = recover(disk).ballot ?? {};
   for (const { message } of envelopes) {
     const isPromise = message.type === 'genesis.prepare' || message.type === 'genesis.promise';
     if (isPromise && compareBallots(message.ballot, promised) > 0) {
-      return `${node} says ${message.type} of a ballot that its disk has not promised`;
+      return `${node} sends ${message.type} before persisting its promise for that ballot`;
     }
     const isAcceptance = message.type === 'genesis.propose' || message.type === 'genesis.accept';
     if (isAcceptance && compareBallots(message.ballot, accepted?.ballot ?? null) !== 0) {
-      return `${node} says ${message.type} of a ballot that its disk has not accepted`;
+      return `${node} sends ${message.type} before persisting its acceptance of that ballot`;
     }
   }
   return undefined;
 };
 
-/** The node whose ballot named the group. */
+/** Returns the node whose ballot first proposed this cluster id. */
 const founderOf = (group: string): string | undefined => group.split('.')[2];
 
 const sometimes: Model['sometimes'] = {
@@ -140,7 +146,7 @@ interface Options {
   readonly name: string;
   readonly title: string;
   readonly nodes: readonly string[];
-  /** For each node, the last round in which it starts ballots. */
+  /** For each node, the highest round in which it may start a ballot. */
   readonly rounds: Readonly<Record<string, number>>;
   readonly bounds: Bounds;
   readonly counts?: Counts;
@@ -149,13 +155,14 @@ interface Options {
 export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   ...rest,
   setup: setupOf(nodes),
-  // Too many envelopes could ever be sent, but only few of them are.
+  // Disable the reductions: the reachability analysis finds too many possible messages, although
+  // few of them are actually sent.
   reachabilityStepsMax: 0,
   limits: [
-    ...Object.entries(rounds).map(([node, most]) => `ballots of ${node} up to round ${most}`),
-    'no ballot is repeated by the same proposer',
-    'all have met and meet again; nobody sights a group',
-    'nobody waits longer than its turn',
+    ...Object.entries(rounds).map(([node, most]) => `${node} starts ballots up to round ${most}`),
+    'no proposer retries a ballot',
+    'all nodes keep seeing each other, and none discovers an existing cluster',
+    'no node waits beyond its turn to propose',
   ],
   isWithin: (view) => {
     const genesis = genesisOf(view);

@@ -1,18 +1,28 @@
 /**
- * The lamps of a node, as a model's environment: when each group is lit from now on, according to
- * the last sequence that was sent, whatever happens to the node. The driver accepts every sequence
- * at once. It also shows what a real driver would reject, so the model allows more than reality.
+ * Models a node's lamps as its environment. The state holds the future intervals in which each
+ * signal group is lit according to the last lamp sequence sent, even if the node crashes. The
+ * modelled lamp driver accepts every sequence immediately, including sequences that a real driver
+ * would reject, so the model over-approximates the real behaviour.
  */
 import type { BusEvent, Show } from '../../../protocol/cluster/event.ts';
 import type { Environment } from '../node-model.ts';
 
-/** The intervals in which a group is lit and does not yield, relative to now. */
+/**
+ * The intervals, relative to the current time, in which a signal group shows a protected green or
+ * the amber after it.
+ */
 export type Lit = readonly (readonly [fromMs: number, untilMs: number])[];
 export type Lamps = Readonly<Record<string, Lit>>;
-/** In place of a group: when all lamps flash amber or are dark, because people ordered it. */
+/**
+ * Reserved key, used instead of a signal group id, for the intervals in which an operator override
+ * makes all lamps flash amber or go dark.
+ */
 const BY_ORDER = ' by order';
 
-/** The clock of each driver differs from its node's clock by a constant. */
+/**
+ * Creates the lamp environment. Each lamp driver's clock has a constant offset from its node's
+ * clock.
+ */
 export const lampEnvironment = (skewOf: Readonly<Record<string, number>>): Environment => ({
   receives: ['lamps.show'],
   initial: {},
@@ -25,7 +35,8 @@ export const lampEnvironment = (skewOf: Readonly<Record<string, number>>): Envir
     const { lamps, untilMs } = event.flash;
     const flashing: Lit = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
     const flash = moved({ [BY_ORDER]: flashing }, skewMs - event.at);
-    // A driver lets greens have their minimum first; none lasts longer than it would have.
+    // Retain the lit intervals: a real driver completes the minimum green before it flashes, but
+    // never extends a green.
     const { [BY_ORDER]: _, ...lit } = environment as Lamps;
     return { environment: { ...lit, ...flash }, emits };
   },
@@ -40,7 +51,7 @@ const litBy = ({ timelines, at }: BusEvent & Show, skewMs: number): Lamps =>
         const lit: [number, number][] = [];
         let isYielding = false;
         for (const { lamp, untilMs } of steps) {
-          // The amber after a permissive green yields as well.
+          // The amber after a permissive green is also permissive.
           if (lamp !== 'amber') isYielding = lamp === 'greenPermissive';
           if (lamp !== 'red' && !isYielding) lit.push([fromMs, untilMs]);
           fromMs = untilMs;
@@ -51,7 +62,10 @@ const litBy = ({ timelines, at }: BusEvent & Show, skewMs: number): Lamps =>
     skewMs - at,
   );
 
-/** Shifts all intervals by `byMs`. Past intervals disappear, and current ones start now. */
+/**
+ * Shifts all intervals by `byMs`. Past intervals are removed, and current intervals are clipped to
+ * start at zero.
+ */
 const moved = (lamps: Lamps, byMs: number): Lamps =>
   Object.fromEntries(
     Object.entries(lamps).flatMap(([group, lit]) => {
@@ -60,7 +74,7 @@ const moved = (lamps: Lamps, byMs: number): Lamps =>
     }),
   );
 
-/** Joins the amber interval to the green one before it. */
+/** Merges adjacent intervals, such as a green and the amber that follows it. */
 const joined = (lit: readonly (readonly [number, number])[]): Lit => {
   const result: [number, number][] = [];
   for (const [fromMs, untilMs] of lit) {
@@ -76,16 +90,19 @@ const within = (lit: Lit, ms: number): Lit =>
     .filter(([fromMs]) => fromMs < ms)
     .map(([fromMs, untilMs]) => [fromMs, Math.min(ms, untilMs)] as const);
 
-/** The intervals within the next `ms` in which a group is lit. */
+/** Returns the intervals within the next `ms` milliseconds in which any signal group is lit. */
 export const litWithin = ({ [BY_ORDER]: _, ...groups }: Lamps, ms: number): Lit =>
   Object.values(groups).flatMap((lit) => within(lit, ms));
 
-/** The same for flashing amber and dark lamps by order. */
+/**
+ * Returns the intervals within the next `ms` milliseconds in which an operator override makes the
+ * lamps flash amber or go dark.
+ */
 export const restingWithin = (lamps: Lamps, ms: number): Lit => within(lamps[BY_ORDER] ?? [], ms);
 
 /**
- * Whether two groups are lit at the same instant when the second one's clock runs `rate` times as
- * fast.
+ * Returns true if two lists of intervals overlap, given that the second list's clock runs `rate`
+ * times as fast as the first's.
  */
 export const overlap = (some: Lit, others: Lit, rate: number): boolean =>
   some.some(([fromMs, untilMs]) =>

@@ -1,11 +1,11 @@
 /**
- * The model of the leader's lease, with time. Each node runs the real election and the real lease,
- * and the clocks drift apart as far as the timing allows.
+ * Timed model of the leader lease. Each node runs the real election and lease machines, and the
+ * clocks drift apart as far as the timing configuration allows.
  *
- * Two parts are abstracted, and each allows more than a real node does. The election has no
- * deadlines: no node hears from a leader, so any node may stand at any moment. The replica is left
- * out: at any moment after its election, a leader learns that an entry of its own term is
- * committed, with an index above every entry of earlier terms. A real leader has to replicate that
+ * Two parts are abstracted, and both over-approximate a real node. The election has no deadlines:
+ * no node receives leader heartbeats, so any node may become a candidate at any time. The replica
+ * is omitted: at any time after its election, a leader may learn that an entry of its own term is
+ * committed, with an index above all entries of earlier terms. A real leader must replicate that
  * entry first.
  */
 import { type Context as Election, electionMachine } from '../../../machines/consensus/election.ts';
@@ -19,12 +19,12 @@ import { GROUP, isInTerm, votersOf } from './election.ts';
 import { votesAreWritten, votesStand } from './step-properties.ts';
 
 /**
- * What a clock gains in one tick. If true time gains 1.5, this is a drift of a third in either
- * direction.
+ * The amounts by which a clock may advance in one tick. If real time advances by 1.5, this is a
+ * drift of one third in either direction.
  */
 const ADVANCES = [1, 2];
 const timing = { ...lan(), leaseMs: 2, retryMs: 1, clockDriftPpmMax: 1e6 / 3 };
-/** An alarm rings at most this long after its deadline, unless its node is stalled. */
+/** Maximum delay between a timer's deadline and its firing, unless the node is stalled. */
 const LATENESS_MAX = 1;
 /** The initial term of all nodes. */
 const FIRST_TERM = 1;
@@ -49,7 +49,10 @@ const setupOf = (nodes: readonly string[]): NodeSetup => ({
 const leaseOf = (view: NodeView) => view.contextOf('lease') as Lease | undefined;
 const termOf = (view: NodeView) => (view.contextOf('election') as Election | undefined)?.term ?? 0;
 
-/** The first entry of a leader's own term has an index above all entries of earlier terms. */
+/**
+ * Creates the commit event for a leader's first entry, whose index is above all entries of earlier
+ * terms.
+ */
 const committed = (term: number, leader: string): Emitted => ({
   type: 'replica.committed',
   index: term,
@@ -65,7 +68,7 @@ const requestsOf = (view: NodeView): Emitted[] => {
   return isOpen ? [read] : [read, committed(term, view.local.node)];
 };
 
-/** Whether the node would answer a read at once. */
+/** Returns true if the node would serve a read immediately. */
 const serves = (view: NodeView): boolean => {
   const lease = leaseOf(view);
   return (
@@ -87,9 +90,9 @@ interface Options {
   readonly title: string;
   readonly nodes: readonly string[];
   readonly termMax: number;
-  /** The greatest number of lease rounds of one node. */
+  /** Maximum number of lease renewal rounds per node. */
   readonly roundsMax: number;
-  /** Nodes that stand for election once the first node leads. */
+  /** Nodes that may become candidates after the first node has been elected. */
   readonly standing: readonly string[];
   readonly bounds: Bounds;
   readonly counts?: Counts;
@@ -99,12 +102,13 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
   ...rest,
   setup: setupOf(nodes),
   limits: [
-    `terms ${FIRST_TERM + 1} to ${termMax}, and no polls for later ones`,
-    'in each tick every clock gains 1 or 2, a drift of a third; ticks without bound',
-    `a lease of ${timing.leaseMs}, so that a new leader waits for 4; a round again after ${timing.retryMs}`,
-    `alarms at most ${LATENESS_MAX} late, but where a node is stalled`,
-    `at most ${roundsMax} rounds of a node`,
-    `no leader is heard, so that ${standing.join(' and ')} may stand at any moment`,
+    `terms ${FIRST_TERM + 1} to ${termMax}, with no pre-votes for later terms`,
+    'each clock advances by 1 or 2 per tick (a drift of one third); ticks are unbounded',
+    `a lease lasts ${timing.leaseMs} time units, so a new leader waits for 4; ` +
+      `a renewal round is retried after ${timing.retryMs}`,
+    `timer lateness is at most ${LATENESS_MAX} unless the node is stalled`,
+    `at most ${roundsMax} renewal rounds per node`,
+    `there are no leader heartbeats, so ${standing.join(' and ')} may start an election at any time`,
   ],
   opening: [
     { node: nodes[0] as string, fires: 'place' },
@@ -118,7 +122,7 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
   summary: (view) => ({ serves: serves(view) }),
   invariant: (summaries) => {
     const serving = nodes.filter((_, k) => (summaries[k] as { serves: boolean }).serves);
-    return serving.length > 1 ? `${serving.join(' and ')} serve reads at one instant` : undefined;
+    return serving.length > 1 ? `${serving.join(' and ')} serve reads at the same time` : undefined;
   },
   sometimes: {
     'a read is answered by a round': (transition) =>
@@ -140,10 +144,10 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
   },
 });
 
-/** One change of leader, with reads from both. */
+/** Checks one leader change, with reads served by both leaders. */
 export const lease = leaseModel({
   name: 'lease',
-  title: 'three nodes whose clocks drift, reads under leases, one change of leader',
+  title: 'three nodes, clock drift, lease reads, one leader change',
   nodes: ['a', 'b', 'c'],
   termMax: 3,
   roundsMax: 2,

@@ -1,12 +1,13 @@
 /**
- * Replaces replicas and elections in models without them: an abstract log outside the nodes
- * (`abstract-log.ts`), and one leader after another.
+ * Replaces the replica and election machines in models that omit them. It provides an abstract log
+ * outside the nodes (`abstract-log.ts`) and a sequence of leaders.
  *
- * A node can be elected at any moment, and the others learn of it at any later moment. A leader's
- * command is appended at once or lost. It is appended only if no later leader has been elected.
- * This matches Raft, where a later leader either has an entry or the entry is never committed.
- * Commands of other nodes can also arrive later, twice or never. Each node learns the committed
- * entries in order, with any delay. A node that restarts learns them again.
+ * A node can be elected at any time, and the other nodes learn of the election after an arbitrary
+ * delay. A leader's command is either appended immediately or lost, and it is appended only if no
+ * later leader has been elected. This matches Raft, where an entry is either in the later leader's
+ * log or never committed. Commands from other nodes can also arrive late, twice or never. Each node
+ * learns the committed entries in order, after an arbitrary delay, and learns them again after a
+ * restart.
  */
 import { assign, setup } from 'xstate';
 import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
@@ -25,11 +26,11 @@ export interface OracleLog {
   readonly term: number;
   readonly leader: string;
   readonly entries: readonly { readonly term: number; readonly command: Command }[];
-  /** Commands in flight to the leader, sorted by their texts. */
+  /** Commands in flight to the leader, sorted by canonical text. */
   readonly requests: readonly Request[];
 }
 
-/** What a node knows of the log. */
+/** A node's position in the log: the last index, term and leader that it has learned. */
 export interface Known {
   readonly index: number;
   readonly term: number;
@@ -39,8 +40,8 @@ export interface Known {
 type Events = FactAs<'election.elected' | 'replica.committed' | 'replica.restored'>;
 
 /**
- * Takes the replica's place in a node. It emits nothing, and remembers how much of the log the node
- * knows.
+ * Stub that replaces the replica machine in a node. It emits no events and only tracks the node's
+ * position in the log.
  */
 export const logMachine = setup({
   types: {} as { context: Known; events: Events },
@@ -67,17 +68,20 @@ interface Options {
   readonly base: State;
   readonly termMax: number;
   readonly entriesMax: number;
-  /** The greatest number of commands in flight. */
+  /** Maximum number of commands in flight. */
   readonly requestsMax: number;
   /** Nodes that may be elected. */
   readonly standing: readonly string[];
 }
 
 const FIRST_TERM = 1;
-/** Only the leader of a term proposes these. */
+/** Returns true for commands that only the leader of a term proposes. */
 const isOfLeader = ({ kind }: Command) =>
   kind === 'right.grant' || kind === 'right.rest' || kind === 'timescale.open';
-/** Commands that can also arrive late. Those of clients are appended at once or not sent. */
+/**
+ * Returns true for commands from the holder of a right of way, which can also arrive late. Client
+ * commands are either appended immediately or not sent.
+ */
 const isOfHolder = ({ kind }: Command) =>
   kind === 'right.enter' || kind === 'right.release' || kind === 'order.ready';
 
@@ -116,8 +120,8 @@ const electedIn = (log: OracleLog, event: BusEvent, node: string): OracleLog =>
     : log;
 
 /**
- * The outcomes are: everything is appended; the leader's commands are lost; the holders' commands
- * arrive later.
+ * Returns up to three outcomes: all commands are appended, the leader's commands are lost, or the
+ * commands of right-of-way holders are delayed.
  */
 const outcomesOf = (
   log: OracleLog,
@@ -147,7 +151,9 @@ const withRequests = (log: OracleLog, asked: readonly Request[]): OracleLog => {
   return { ...log, requests: sorted };
 };
 
-/** A command that changes nothing gets no entry. */
+/**
+ * Appends a command to the log, unless the log is full or the command is invalid or has no effect.
+ */
 const withEntry = (log: OracleLog, command: Command, { base, entriesMax }: Options): OracleLog => {
   const { term, entries } = log;
   if (entries.length >= entriesMax) return log;

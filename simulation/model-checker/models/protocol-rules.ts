@@ -1,7 +1,7 @@
 /**
- * Rules of the Raft paper as properties of single transitions. Breaking one of them causes harm
- * only after more terms than a search covers, so the tests with deliberate faults check the rule
- * itself.
+ * Rules from the Raft paper, expressed as action properties. Breaking one of these rules violates
+ * safety only after more terms than a search covers, so the tests that inject bugs check the rules
+ * directly.
  */
 
 import type { Context as Election } from '../../../machines/consensus/election.ts';
@@ -16,20 +16,20 @@ type StepProperty = (transition: Transition) => string | undefined;
 const electionOf = (view: NodeView) => view.contextOf('election') as Election | undefined;
 const replicaOf = (view: NodeView) => view.contextOf('replica') as Replica | undefined;
 
-/** Raft section 5.1: a leader that receives a newer term steps down. */
+/** Raft section 5.1: a leader steps down when it receives a higher term. */
 export const leadersHeedTerms: StepProperty = ({ before, stimulus, after }) => {
   if (stimulus.kind !== 'receive' || before.stateOf('election') !== 'leader') return undefined;
   const { message } = stimulus.envelope;
   const led = electionOf(before)?.term ?? 0;
-  // A granted poll is for a term that may never start.
+  // Pre-vote messages carry a term that may never start, so they are exempt.
   const isThere = 'term' in message && !['election.poll', 'election.lean'].includes(message.type);
   if (!isThere || message.term <= led || after.stateOf('election') !== 'leader') return undefined;
-  return `${after.local.node} hears of term ${message.term} and goes on leading in term ${led}`;
+  return `${after.local.node} receives term ${message.term} but remains leader in term ${led}`;
 };
 
 /**
- * Section 5.4.1: a voter only votes for a log that is at least as up to date as its own at that
- * moment.
+ * Raft section 5.4.1: a voter grants its vote only if the candidate's log is at least as up to date
+ * as its own log at that time.
  */
 export const votesAreUpToDate: StepProperty = ({ before, after, envelopes }) => {
   const claim = electionOf(before)?.claim;
@@ -39,12 +39,12 @@ export const votesAreUpToDate: StepProperty = ({ before, after, envelopes }) => 
   );
   if (!claim || !voter || !isCast || isUpToDate(claim, voter)) return undefined;
   const [theirs, ours] = [claim, voter].map((end) => `${end.lastIndex}@${end.lastTerm}`);
-  return `${voter.id} holds ${ours} and votes for ${claim.from}, whose log ends in ${theirs}`;
+  return `${voter.id}, whose log ends at ${ours}, votes for ${claim.from}, whose log ends at ${theirs}`;
 };
 
 /**
- * Thesis section 4.2.3: a node that hears from a leader ignores candidates, unless the leader has
- * handed over to them.
+ * Ongaro's thesis, section 4.2.3: a follower with a live leader ignores vote requests, except
+ * during a leadership transfer.
  */
 export const followersHeedNoClaims: StepProperty = ({ before, stimulus, after }) => {
   if (stimulus.kind !== 'receive' || before.stateOf('election') !== 'follower.following')
@@ -53,10 +53,10 @@ export const followersHeedNoClaims: StepProperty = ({ before, stimulus, after })
   const [was, is] = [electionOf(before), electionOf(after)];
   if (message.type !== 'election.claim' || message.transfer || was?.term === is?.term)
     return undefined;
-  return `${after.local.node} follows ${was?.leader}, and heeds the claim of ${message.from}`;
+  return `${after.local.node} follows ${was?.leader} but accepts a vote request from ${message.from}`;
 };
 
-/** A leader with a quorum keeps its term, whichever node returns. */
+/** A leader that has a quorum remains leader when another node rejoins the cluster. */
 export const keepsOffice =
   (leader: string): StepProperty =>
   ({ before, after }) => {
@@ -64,10 +64,10 @@ export const keepsOffice =
       after.local.node === leader &&
       before.stateOf('election') === 'leader' &&
       after.stateOf('election') !== 'leader';
-    return isLost ? `${leader}, which a majority hears, loses its term` : undefined;
+    return isLost ? `${leader} loses leadership although it is connected to a majority` : undefined;
   };
 
-/** Section 5.4.2: by counting acknowledgements, a leader commits only entries of its own term. */
+/** Raft section 5.4.2: a leader commits only entries of its own term by counting replicas. */
 export const commitsOwnTerm: StepProperty = ({ before, after, events }) => {
   if (before.stateOf('replica') !== 'primary' || after.stateOf('replica') !== 'primary') {
     return undefined;
@@ -75,12 +75,15 @@ export const commitsOwnTerm: StepProperty = ({ before, after, events }) => {
   const last = events.findLast(({ type }) => type === 'replica.committed');
   const term = replicaOf(after)?.term;
   if (last?.type !== 'replica.committed' || last.term === term) return undefined;
-  return `${after.local.node} leads in term ${term} and commits entry ${last.index} of term ${last.term} by counting`;
+  return (
+    `${after.local.node}, leader in term ${term}, ` +
+    `commits entry ${last.index} of term ${last.term} by counting replicas`
+  );
 };
 
 /**
- * Thesis section 4.1 and raft-dev of July 2015: one change at a time, and none before an entry of
- * this term is committed.
+ * Ongaro's thesis, section 4.1, and raft-dev, July 2015: a leader makes one voter change at a time,
+ * and none before it has committed an entry of its own term.
  */
 export const votersChangeOneByOne: StepProperty = ({ before, after }) => {
   const [was, is] = [replicaOf(before), replicaOf(after)];
@@ -89,9 +92,9 @@ export const votersChangeOneByOne: StepProperty = ({ before, after }) => {
   const pending = is.log.entries.slice(is.commit - is.log.offset);
   const changes = pending.filter(({ command }) => command.kind === 'voters.change').length;
   if (!isNew || changes === 0) return undefined;
-  if (changes > 1) return `${is.id} has two changes of voters under way`;
+  if (changes > 1) return `${is.id} has two uncommitted voter changes`;
   const committed = is.log.entries[is.commit - is.log.offset - 1]?.term ?? is.log.offsetTerm;
   return committed === is.term
     ? undefined
-    : `${is.id} changes the voters before anything of its term ${is.term} is committed`;
+    : `${is.id} changes the voters before committing an entry of its term ${is.term}`;
 };

@@ -1,6 +1,6 @@
 /**
- * The models of the replica. Each node runs the real failure detector, election and replica. The
- * search starts with a leader and covers one change of leader.
+ * Models of log replication. Each node runs the real failure detector, election and replica
+ * machines. The search starts with an elected leader and covers one leader change.
  */
 
 import type { Context as Election } from '../../../machines/consensus/election.ts';
@@ -53,8 +53,8 @@ const summary = (view: NodeView): Summary => {
 };
 
 /**
- * Log matching (Raft figure 3): if two logs have an entry with the same index and term, they are
- * equal up to that entry.
+ * Log Matching (Raft figure 3): if two logs contain an entry with the same index and term, they are
+ * identical up to that entry.
  */
 export const logsMatch = (summaries: readonly unknown[]): string | undefined => {
   const logs = summaries.map((seen) => (seen as Summary).log).filter((log) => log !== null);
@@ -118,14 +118,14 @@ interface Options {
   readonly termMax: number;
   readonly entriesMax: number;
   readonly writesMax: number;
-  /** Describes which heartbeats the model delivers, for its list of limits. */
+  /** Description of the heartbeats that the model delivers, printed with its `limits`. */
   readonly heartbeatLimit?: string;
-  /** Nodes that stand for election. */
+  /** Nodes that may become candidates. */
   readonly standing: readonly string[];
   readonly bounds: Bounds;
   readonly opening?: readonly OpeningStep[];
   readonly counts?: Counts;
-  /** The initial voters; all nodes by default. */
+  /** The initial voters. Defaults to all nodes. */
   readonly voters?: readonly string[];
 }
 
@@ -136,11 +136,11 @@ export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options
   bounds,
   ...(options.counts && { counts: options.counts }),
   limits: [
-    `terms 1 to ${options.termMax}, and no polls for later ones`,
-    `at most ${options.entriesMax} entries`,
-    `at most ${options.writesMax} writes under way`,
-    `only ${options.standing.join(' and ')} may stand`,
-    options.heartbeatLimit ?? 'beats only of those who lead',
+    `terms 1 to ${options.termMax}, with no pre-votes for later terms`,
+    `at most ${options.entriesMax} log entries`,
+    `at most ${options.writesMax} pending writes`,
+    `only ${options.standing.join(' and ')} may start an election`,
+    options.heartbeatLimit ?? 'only leaders send heartbeats',
   ],
   opening: options.opening ?? [{ node: nodes[0] as string, fires: 'place' }],
   isWithin: (view) =>

@@ -1,15 +1,18 @@
 /**
- * The models of rights of way, with time. Two nodes have conflicting groups at one intersection.
- * Each runs the real timekeeper, schedule and holder. Clocks drift apart, lamps stay on when their
- * node crashes, and the leader changes.
+ * Timed models of rights of way. Two nodes control conflicting signal groups at one intersection.
+ * Each node runs the real timekeeper, schedule and holder machines. Clocks drift apart, lamps stay
+ * lit when their node crashes, and the leader changes.
  *
- * The log is one list that each node learns with a delay, and a leader can be elected at any moment
- * (`oracle-log.ts`). The lamp driver shows the last sequence that it received (`lamp-model.ts`).
- * Only one of the two clocks drifts, because ticks are measured by the other. Its drift is the
- * greatest drift between two clocks. Between two ticks the lamps are checked at every instant, not
- * only when something happens.
+ * The log is a single list that each node learns after a delay, and a leader can be elected at any
+ * time (`oracle-log.ts`). The lamp driver shows the last sequence that it received
+ * (`lamp-model.ts`).
  *
- * The models do not cover two groups of nodes, the settling after a start, or clocks that jump.
+ * Only one of the two clocks drifts, because the other defines the length of a tick. Its drift is
+ * the maximum relative drift between two clocks. The lamps are checked at every instant between two
+ * ticks, not only at transitions.
+ *
+ * The models do not cover two separate clusters, the waiting period after a node joins a cluster,
+ * or clock jumps.
  */
 
 import { timekeeperMachine } from '../../../machines/consensus/timekeeper.ts';
@@ -39,14 +42,17 @@ import { logMachine, oracleLog } from './oracle-log.ts';
 const TICK_MS = 2000;
 const LATENESS_MAX_MS = 0;
 /**
- * Long enough for two greens. The first one comes after the initial red, even if b is not heard
- * from again.
+ * How far ahead rights of way are granted. It is long enough for two greens, the first of which
+ * follows the initial red even if node `b` sends no further messages.
  */
 const HORIZON_MS = 8500;
 const BOUND_MS = 1000;
-/** The difference between each driver's clock and its node's clock, in opposite directions. */
+/**
+ * Offset of each lamp driver's clock from its node's clock. The two drivers are offset in opposite
+ * directions.
+ */
 const SKEW_MS = 500;
-/** Commands in flight at once. */
+/** Maximum number of commands in flight at the same time. */
 const ASKED_MAX = 1;
 const timing = {
   ...lan(),
@@ -62,8 +68,8 @@ const nodes = ['a', 'b'];
 const [WEST, NORTH] = ['west', 'north'];
 
 /**
- * West and north cross. With `turns`, west is a turn that is protected in its own stage, and yields
- * to north in the next.
+ * Creates an intersection at which the west and north signal groups conflict. With `turns`, west is
+ * a turn that is protected in its own stage and yields to north in the next stage.
  */
 const crossingOf = ({ maxGreenS, turns = false }: Options): Intersection => {
   const group = (id: string): Group => ({
@@ -191,7 +197,10 @@ const sometimesAgain: Model['sometimes'] = {
   'lamps go on while their node is down': ({ after }) => !after.local.isUp && isLit(after),
 };
 
-/** The node's own clock was the timescale, or it has to learn the new one. */
+/**
+ * Reachability property for models with both a crash and a leader change. Either the restarted
+ * node's own clock defined the timescale, or the node must learn the new timescale.
+ */
 const sometimesLitAgain: Model['sometimes'] = {
   'a node that came back lights its group': ({ before, after }) =>
     incarnationOf(after.local.disk) > 1 && !isLit(before) && isLit(after),
@@ -210,7 +219,7 @@ const sometimesCalled: Model['sometimes'] = {
     rightsOf(after).some(({ call }) => call !== undefined),
 };
 
-/** A preemption, such as for a fire engine. */
+/** Creates a preemption request, such as one for a fire engine. */
 const callOf = (group: string): Emitted => ({
   type: 'replica.request',
   owner: 'client',
@@ -218,7 +227,10 @@ const callOf = (group: string): Emitted => ({
   command: { kind: 'preempt.call', id: 'p', intersection: 'x', group, forS: 60 },
 });
 
-/** People order yellow flash, and then signals again. */
+/**
+ * Returns the next operator request: an override to flashing amber, or the end of the active
+ * override.
+ */
 const ordersOf = (state: State | undefined): Emitted[] => {
   const isOrdered = (state?.orders?.length ?? 0) > 0;
   const command: Command = isOrdered
@@ -251,17 +263,18 @@ interface Options {
   readonly termMax: number;
   readonly entriesMax: number;
   readonly standing: readonly string[];
-  /** What the clock of b may gain in a tick. */
+  /** The amounts by which the clock of node `b` may advance in one tick, in milliseconds. */
   readonly gains: readonly number[];
   readonly timeSyncMs: number;
   readonly maxGreenS: number;
-  /** Whether west is a turn that loses its protection when north starts. */
+  /** True if west is a protected turn that becomes permissive when north turns green. */
   readonly turns?: boolean;
-  /** The group that preemption calls request, if the bounds allow requests. */
+  /** The signal group that preemptions request, if the bounds allow requests. */
   readonly called: string;
   /**
-   * Clients order yellow flash, and not a preemption. With `standing` it is ordered from the start,
-   * and both lamp drivers have left their signals.
+   * If set, clients request a flashing-amber override instead of a preemption. With `standing`, the
+   * override is active in the initial state, and both lamp drivers have already left normal
+   * operation.
    */
   readonly orders?: 'given' | 'standing';
   readonly counts?: Counts;
@@ -275,15 +288,18 @@ interface Summary {
 const seconds = (ms: number) => `${ms / 1000} s`;
 
 const limitsOf = ({ gains, maxGreenS, called, turns, ...options }: Options) => [
-  `${options.termMax === 1 ? 'term 1 alone' : `terms 1 to ${options.termMax}; only ${options.standing.join(' and ')} may be elected`}`,
-  `at most ${options.entriesMax} entries after a leads, and ${ASKED_MAX} on its way`,
-  `ticks of ${seconds(TICK_MS)} of the clock of a, in which that of b gains ${gains.map(seconds).join(' or ')}`,
-  `greens of 1 to ${seconds(maxGreenS * 1000)}, a horizon of ${seconds(HORIZON_MS)}, a bound of ${seconds(BOUND_MS)}`,
-  `lamps of a ${seconds(SKEW_MS)} late, those of b as much early, always; a sequence is accepted at once`,
-  'who could hear, learn or be woken before a tick, and is not, is stalled',
-  `preemptions, if any, for ${called}`,
-  ...(turns ? ['west turns across north: protected in its own stage, then yielding'] : []),
-  'in view all the time, settled in the group, and never jumping clocks',
+  `${options.termMax === 1 ? 'term 1 only' : `terms 1 to ${options.termMax}; only ${options.standing.join(' and ')} may be elected`}`,
+  `at most ${options.entriesMax} log entries after node a is elected, and ${ASKED_MAX} command in flight`,
+  `each tick advances node a's clock by ${seconds(TICK_MS)} ` +
+    `and node b's clock by ${gains.map(seconds).join(' or ')}`,
+  `greens last 1 to ${seconds(maxGreenS * 1000)}, the grant horizon is ${seconds(HORIZON_MS)}, ` +
+    `and the clock error bound is ${seconds(BOUND_MS)}`,
+  `node a's lamps are always ${seconds(SKEW_MS)} late, and node b's are equally early; ` +
+    'lamp sequences are accepted immediately',
+  'a node counts as stalled if it has a pending message, log event or due timer at a tick',
+  `preemptions, if any, request signal group ${called}`,
+  ...(turns ? ['west turns across north: protected in its own stage, then permissive'] : []),
+  'both nodes stay cluster members and have completed the wait after joining; clocks never jump',
 ];
 
 export const rightsModel = (options: Options): Model => {
@@ -313,15 +329,15 @@ export const rightsModel = (options: Options): Model => {
       const lamps = lampsAt(view);
       return { lit: litWithin(lamps, most), resting: restingWithin(lamps, most) };
     },
-    // Nothing has to happen before the next tick, so the lamps may follow their last sequences
-    // until then.
+    // No transition has to occur before the next tick, so the lamps may follow their last sequences
+    // for the whole tick.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
       const isAtOnce = (some: Lit, others: Lit) =>
         gains.some((gain) => overlap(some, others, gain / TICK_MS));
-      if (isAtOnce(a.lit, b.lit)) return 'west and north are lit at one instant';
+      if (isAtOnce(a.lit, b.lit)) return 'west and north are lit at the same time';
       return isAtOnce(a.lit, b.resting) || isAtOnce(a.resting, b.lit)
-        ? 'one cabinet has a green while the other flashes by order'
+        ? 'one cabinet shows green while the other flashes under an operator override'
         : undefined;
     },
     sometimes: {

@@ -1,10 +1,10 @@
 /**
- * Properties of every transition of every node. Each compares one node before and after a
- * transition, so it is checked once for each transition and not once for each cluster state.
+ * Action properties that apply to every transition of every node. Each compares one node before and
+ * after a transition, so it is checked once per local transition rather than once per global state.
  *
- * Together, the two properties of votes imply that a node never votes twice in a term, across all
- * its incarnations. The vote that it sends is the one on its disk, and the vote on disk for a term
- * never changes.
+ * Together, the two vote properties imply that a node never votes twice in a term, even across
+ * restarts: the vote that it sends is the persisted one, and the persisted vote for a term never
+ * changes.
  */
 
 import { logKey } from '../../../machines/consensus/log.ts';
@@ -23,7 +23,7 @@ const voteOn = (disk: Disk): Vote =>
   (disk['vote'] as Vote | undefined) ?? { term: 0, votedFor: null };
 
 /**
- * Raft section 5.2: a vote is on disk before it is sent, including a candidate's vote for itself.
+ * Raft section 5.2: a vote is persisted before it is sent, including a candidate's vote for itself.
  */
 export const votesAreWritten = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
@@ -34,16 +34,22 @@ export const votesAreWritten = ({ after, envelopes }: Transition): string | unde
       message.granted &&
       (message.term !== term || votedFor !== to)
     ) {
-      return `${node} votes for ${to} in term ${message.term}; its disk says ${votedFor} in term ${term}`;
+      return (
+        `${node} votes for ${to} in term ${message.term}, ` +
+        `but its persisted vote is for ${votedFor} in term ${term}`
+      );
     }
     if (message.type === 'election.claim' && (message.term !== term || votedFor !== node)) {
-      return `${node} claims term ${message.term}; its disk says ${votedFor} in term ${term}`;
+      return (
+        `${node} requests votes in term ${message.term}, ` +
+        `but its persisted vote is for ${votedFor} in term ${term}`
+      );
     }
   }
   return undefined;
 };
 
-/** A vote on disk stays there until a later term. */
+/** A persisted vote does not change until a later term. */
 export const votesStand = ({ before, after }: Transition): string | undefined => {
   const [was, is] = [voteOn(before.local.disk), voteOn(after.local.disk)];
   if (is.term > was.term) return undefined;
@@ -51,12 +57,12 @@ export const votesStand = ({ before, after }: Transition): string | undefined =>
     return undefined;
   }
   return (
-    `${after.local.node} had written its vote for ${was.votedFor} in term ${was.term}, ` +
-    `and now for ${is.votedFor} in term ${is.term}`
+    `${after.local.node} had persisted a vote for ${was.votedFor} in term ${was.term}, ` +
+    `but now has a vote for ${is.votedFor} in term ${is.term}`
   );
 };
 
-/** Every acknowledged entry is on the node's disk, as the node holds it in memory. */
+/** Every entry that a node acknowledges is on its disk and equals the entry in its memory. */
 export const acksAreWritten = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const replica = after.contextOf('replica') as Replica | undefined;
@@ -74,21 +80,27 @@ export const acksAreWritten = ({ after, envelopes }: Transition): string | undef
   return undefined;
 };
 
-/** A node never acknowledges to a leader of an older term than that of its written vote. */
+/**
+ * A node never acknowledges entries to a leader whose term is lower than the term of its persisted
+ * vote.
+ */
 export const acksKeepPromises = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const { term, votedFor } = voteOn(disk);
   for (const { to, message } of envelopes) {
     if (message.type === 'replica.ack' && message.term < term) {
-      return `${node} acknowledges to ${to} in term ${message.term}, but has voted for ${votedFor} in term ${term}`;
+      return (
+        `${node} sends an acknowledgement to ${to} in term ${message.term}, ` +
+        `but has voted for ${votedFor} in term ${term}`
+      );
     }
   }
   return undefined;
 };
 
 /**
- * Raft section 5.4.3: a leader has all committed entries. So no follower reports that it lacks some,
- * as long as disks keep what they confirmed.
+ * Raft section 5.4.3: a leader has all committed entries. Therefore no follower reports that the
+ * leader is missing entries, provided that disks never lose confirmed writes.
  */
 export const leadersLackNothing = ({ events }: Transition): string | undefined => {
   const report = events.find((event) => event.type === 'replica.refused');

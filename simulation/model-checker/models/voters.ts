@@ -1,15 +1,15 @@
 /**
- * The models of voter changes. Two leaders of two terms each change the voters through the log, one
- * voter at a time. The search starts where the known error of single-server changes starts (Ongaro,
- * raft-dev of July 2015): the first leader's change has reached no other voter, and the second
- * leader's first entry has not reached every node.
+ * Models of voter changes. Two leaders in different terms each change the set of voters through the
+ * log, one voter at a time. The initial state is the starting point of the known bug in
+ * single-server membership changes (Ongaro, raft-dev, July 2015): the first leader's change has
+ * reached no other voter, and the second leader's first entry has not reached every node.
  *
- * Four voters are the fewest that show the error, because with an odd number the majorities before
- * and after any two changes intersect. If both leaders remove a voter, the first counts a majority
- * of {a, b, c} and the second one of {b, c, d}. If the first leader adds a learner, it counts a
- * majority of {a, b, c, d, e}. Two majorities of two out of three, or of three out of five and two
- * out of three, need not intersect, unless the second leader has first committed an entry of its
- * own term with three of four voters.
+ * The bug needs at least four voters, because with an odd number the majorities before and after
+ * any two changes intersect. If both leaders remove a voter, the first needs a majority of {a, b,
+ * c} and the second a majority of {b, c, d}. If the first leader promotes a learner, it needs a
+ * majority of {a, b, c, d, e}. Two majorities of two out of three, or one of three out of five and
+ * one of two out of three, need not intersect, unless the second leader has first committed an
+ * entry of its own term on three of the four voters.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Bounds, Counts, Model, OpeningStep, Transition } from '../model.ts';
@@ -28,23 +28,26 @@ export const changeTo = (nodes: readonly string[]): Emitted => ({
 });
 
 /**
- * How the cluster splits: what the first leader changes, and which node lacks the second leader's
- * entries.
+ * A partition scenario: the change that the first leader makes, and the node that is missing the
+ * second leader's entries.
  */
 interface Split {
-  /** Steps before the split. */
+  /** Initialisation steps before the partition. */
   readonly shared: readonly OpeningStep[];
-  /** The nodes on the side of `a`. */
+  /** The nodes on the same side of the partition as `a`. */
   readonly cutOff: readonly string[];
   readonly first: Emitted;
-  /** Steps between the change and the next leader. */
+  /**
+   * Initialisation steps between the first leader's change and the election of the second leader.
+   */
   readonly meanwhile: readonly OpeningStep[];
   readonly late: string;
 }
 
 /**
- * `a` leads term 1, and no other node has received its change. `b` leads term 2, and `late` has
- * voted for it but lacks its entries.
+ * Returns the steps to a state in which `a` is leader in term 1 and no other voter has received its
+ * change, while `b` is leader in term 2. `laggingNode` has voted for `b` but has not received its
+ * entries.
  */
 const splitOpening = ({ shared, cutOff, first, meanwhile, late }: Split): OpeningStep[] => [
   { node: 'a', fires: 'place' },
@@ -66,7 +69,10 @@ const removal: Split = {
   meanwhile: [],
   late: 'c',
 };
-/** The learner holds the change that adds it. A message with the newer term is in flight to `a`. */
+/**
+ * The learner has received the change that promotes it. A message with the higher term is in flight
+ * to `a`.
+ */
 const addition: Split = {
   shared: [{ node: 'a', asks: admitOf(LEARNER) }],
   cutOff: ['a', LEARNER],
@@ -119,7 +125,7 @@ interface Options {
   readonly bounds: Bounds;
   readonly standing: readonly string[];
   readonly counts?: Counts;
-  /** Whether the first leader adds a learner. Otherwise it removes a voter. */
+  /** If true, the first leader promotes a learner to voter. Otherwise it removes a voter. */
   readonly adds?: boolean;
 }
 
@@ -134,7 +140,7 @@ export const votersModel = ({ standing, adds = false, ...options }: Options): Mo
     termMax: 3,
     entriesMax: adds ? 5 : 4,
     writesMax: 2,
-    heartbeatLimit: 'no beats',
+    heartbeatLimit: 'no heartbeats',
     standing,
     opening: splitOpening(adds ? addition : removal),
   });
@@ -142,8 +148,8 @@ export const votersModel = ({ standing, adds = false, ...options }: Options): Mo
     ...model,
     limits: [
       ...model.limits,
-      `timers, alarms and crashes only of ${standing.join(' and ')}`,
-      'b alone is asked to change the voters, to b, c and d',
+      `timeouts and crashes occur only on ${standing.join(' and ')}`,
+      'only node b receives a request to change the voters, to b, c and d',
     ],
     setup: { ...model.setup, isCarried: ({ message }) => message.type !== 'detector.beat' },
     mayFire: (view) => isStanding(view, standing),
