@@ -1,9 +1,9 @@
 /**
- * Where the lamp driver of an intersection listens on this host when nobody configures it. Node and
- * driver derive the same Unix socket from the district's name, its discovery address and the
- * intersection, so neither has to be told: a restarted node finds its lamps, and a second driver of
- * the same intersection refuses to start. Ports in the district file were rejected, because that
- * file describes streets, not hosts.
+ * Default socket addresses of the lamp drivers on this host. A node and its driver derive the same
+ * Unix socket path from the district name, the discovery address and the intersection id, so
+ * neither needs configuration: a restarted node finds its driver, and a second driver for the same
+ * intersection refuses to start. Ports are not configured in the district file, because that file
+ * describes streets, not hosts.
  */
 import { lstatSync, mkdirSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -13,16 +13,23 @@ import { digestOf } from '../protocol/digest.ts';
 import type { Discovery } from '../protocol/district/timing.ts';
 
 /**
- * The longest socket path, in bytes, that every system's `sockaddr_un` accepts, including its end.
+ * Maximum length of a socket path that `sockaddr_un` accepts on every platform, in bytes, including
+ * the terminating NUL.
  */
 const SOCKET_PATH_BYTES_MAX = 104;
-/** How long a driver may take to accept a connection before it counts as dead. */
+/** Timeout for the connection attempt that checks whether a lamp driver is listening. */
 const CALL_MS_MAX = 2_000;
 
-/** Where a cabinet listens: a Unix socket, or TCP on loopback. */
+/**
+ * The address at which a lamp driver listens: a Unix socket path, or a TCP host and port on
+ * loopback.
+ */
 export type Door = { readonly path: string } | { readonly host: string; readonly port: number };
 
-/** Why a cabinet could not be opened; an operator can correct it. */
+/**
+ * Thrown when a lamp driver cannot start for a reason that an operator can fix, such as a missing
+ * bulb file or a socket that is already in use.
+ */
 export class CabinetError extends Error {
   override readonly name = 'CabinetError';
 }
@@ -33,26 +40,39 @@ interface Named {
 }
 
 /**
- * The error of a driver that finds another one at work. `pid` is unknown where the system does not
- * tell it, as of a process in another container.
+ * Creates the error for a lamp driver that finds another driver already running. `pid` is undefined
+ * if the operating system does not reveal it, for example for a process in another container.
  */
 export const takenError = (served: string, at: string, pid: number | undefined): CabinetError => {
   const where = pid === undefined ? at : `process ${pid}, ${at}`;
-  const remedy = pid === undefined ? '' : `, or at once by: kill ${pid}`;
+  const remedy = pid === undefined ? '' : `, or stop it now with: kill ${pid}`;
   return new CabinetError(
-    `another lamp driver serves ${served} (${where}). Stop one of the two; that of a killed node ends by itself within about a minute${remedy}`,
+    `another lamp driver serves ${served} (${where}). Stop one of the two; ` +
+      `the driver of a killed node exits automatically within about a minute${remedy}`,
   );
 };
 
-/** The Unix socket at which the driver of `intersection` listens by default. */
+/**
+ * Returns the default Unix socket path of an intersection's lamp driver.
+ *
+ * @param district - The district. Only its name and discovery address are used.
+ * @param intersection - The intersection id.
+ * @returns A path in a per-user subdirectory of the temporary directory.
+ */
 export const cabinetSocket = (district: Named, intersection: string): string =>
   socketOf(district, [intersection]);
 
-/** The Unix socket at which its sensors send readings. */
+/**
+ * Returns the default Unix socket path to which an intersection's sensors send their readings.
+ *
+ * @param district - The district. Only its name and discovery address are used.
+ * @param intersection - The intersection id.
+ * @returns A path in a per-user subdirectory of the temporary directory.
+ */
 export const sensorSocket = (district: Named, intersection: string): string =>
   socketOf(district, [intersection, 'sensors']);
 
-/** The Unix socket at which a node tells its status to `greenwave metrics`. */
+/** Returns the Unix socket path at which a node serves its status to `greenwave metrics`. */
 export const statusSocket = (district: Named, node: string): string =>
   socketOf(district, [node, 'node', 'status']);
 
@@ -64,22 +84,24 @@ const socketOf = ({ name, discovery }: Named, of: readonly string[]): string => 
   return Buffer.byteLength(path) < SOCKET_PATH_BYTES_MAX ? path : join('/tmp', place);
 };
 
-/** Creates the folder of a default socket. Nobody else may enter it. */
+/** Creates the directory of a default socket. Throws unless only the current user can access it. */
 export const makeSocketFolder = (path: string): void => {
   const folder = dirname(path);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(folder);
   const isOurs = process.getuid === undefined || uid === process.getuid();
   if (!isOurs || (mode & 0o077) !== 0) {
-    throw new CabinetError(`${folder} must be a folder of our own that nobody else may enter`);
+    throw new CabinetError(
+      `${folder} must be a directory that is owned by the current user and inaccessible to others`,
+    );
   }
 };
 
-/** Whether a process accepts connections at the Unix socket `path`. */
+/** Resolves to true if a process is listening on the Unix socket at `path`. */
 export const isAnswered = (path: string): Promise<boolean> =>
   new Promise((resolve) => {
     const call = connect({ path });
-    // A driver that neither accepts nor refuses the connection is busy or stopped, not dead.
+    // A timeout means that the driver is busy or paused, so it still counts as alive.
     call.setTimeout(CALL_MS_MAX, () => end(true));
     const end = (isAlive: boolean) => {
       call.destroy();

@@ -1,22 +1,23 @@
 /**
- * The driver's only timer: it is set for the next instant at which a lamp may change, and reports
- * how late it fired. A slightly late timer is normal; a very late one means that the process or its
- * host was asleep.
+ * The lamp driver's only timer. It is set to the next time at which a lamp may change, and measures
+ * how late it fires. A small delay is normal; a large delay means that the process was paused or
+ * the host was suspended.
  */
 
-/** XState's `Clock` with the current time: monotonic, in milliseconds. */
+/** XState's `Clock`, extended with the current monotonic time in milliseconds. */
 export interface DriverClock {
   now(): number;
   /**
-   * The same time, without anything else that `now` may do, such as looking for a suspension, which
-   * changes lamps. For readings while lamps are changed. By default `now`.
+   * Returns the same time as `now`, but without side effects. `now` may also check for a host
+   * suspension, which changes the lamps, so use `read` while lamps are being switched. Defaults to
+   * `now`.
    */
   read?(): number;
   setTimeout(fire: () => void, ms: number): unknown;
   clearTimeout(timer: unknown): void;
 }
 
-/** Reads the time and does nothing else. */
+/** Returns the current time without side effects. */
 export const readClock = (clock: DriverClock): number => clock.read?.() ?? clock.now();
 
 export class Alarm {
@@ -31,15 +32,16 @@ export class Alarm {
   }
 
   /**
-   * Fires at the first of `instants` after `nowMs`, and at none that was set before. `nowMs` is
-   * when the lamps were last updated, so an instant that fell due during that update still fires.
+   * Schedules the timer for the earliest of `instants` after `nowMs`, replacing any earlier
+   * schedule. `nowMs` is the time of the last lamp update, so a deadline that passed during that
+   * update still fires.
    */
   set(nowMs: number, instants: readonly (number | undefined)[]): void {
     this.clear();
     const coming = instants.filter((at): at is number => at !== undefined && at > nowMs);
     this.#dueMs = Math.min(...coming);
     if (this.#dueMs === Number.POSITIVE_INFINITY) return;
-    // Changing the lamps may have taken a while.
+    // Read the clock again, because switching the lamps may have taken some time.
     const waitMs = Math.max(0, this.#dueMs - readClock(this.#clock));
     this.#timer = this.#clock.setTimeout(() => this.#ring(this.#clock.now()), waitMs);
   }
@@ -49,7 +51,10 @@ export class Alarm {
     this.#dueMs = Number.POSITIVE_INFINITY;
   }
 
-  /** How many milliseconds before `nowMs` it should have fired. Negative when it is early. */
+  /**
+   * Returns how many milliseconds the timer is overdue at `nowMs`, or a negative number if it is
+   * not due yet.
+   */
   lateMs(nowMs: number): number {
     return nowMs - this.#dueMs;
   }

@@ -1,38 +1,50 @@
 /**
- * The bulbs of a signal head, and which of them shine for each lamp state. A flashing lamp is
- * switched on and off by its caller. A pedestrian head has two bulbs, so its clearance is a
- * flashing green, which nobody can mistake for red.
+ * The bulbs of a signal head, and which of them are lit in each lamp state. The caller toggles
+ * flashing lamps. A pedestrian head has only two bulbs, so its clearance interval is shown as
+ * flashing green, which cannot be mistaken for red.
  *
- * Switches are ordered so that stopping after any of them is safe: no bulb that lets traffic go is
- * lit before everything that must end has ended, and no head is dark in between.
+ * Switch operations are ordered so that it is safe to stop after any of them: a bulb that releases
+ * traffic is lit only after every green and amber that must end is off, and no head goes dark in
+ * between.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group } from '../protocol/district/district.ts';
 
-/** One light of a signal head. */
+/** One bulb of a signal head, identified by its colour. */
 export type Bulb = 'red' | 'amber' | 'green';
-/** The bulbs that shine, by group. */
+/** The lit bulbs, keyed by signal group id. */
 export type Bulbs = Readonly<Record<string, readonly Bulb[]>>;
 
-/** One bulb to be switched on or off. */
+/** An operation that switches one bulb on or off. */
 export interface Switch {
   readonly group: string;
   readonly bulb: Bulb;
   readonly isOn: boolean;
-  /** Traffic may go on it: it is not switched after an earlier switch has failed. */
+  /**
+   * True if this operation releases traffic (green or red-amber). Skip it if an earlier operation
+   * failed.
+   */
   readonly isGo: boolean;
 }
 
-/** The bulbs of a group's head. */
+/**
+ * Returns the bulbs of a signal group's head.
+ *
+ * @param group - The signal group. Only its `kind` is used.
+ * @returns Red and green for a pedestrian group; red, amber and green otherwise.
+ */
 export const bulbsOfHead = ({ kind }: Pick<Group, 'kind'>): readonly Bulb[] =>
   kind === 'pedestrian' ? ['red', 'green'] : ['red', 'amber', 'green'];
 
-/** Whether a lamp is switched on and off while it is shown. */
+/** Returns true if this lamp state is displayed by flashing a bulb. */
 export const isFlashing = (lamp: Lamp, { kind }: Pick<Group, 'kind'>): boolean =>
   lamp === 'flashingRed' || lamp === 'flashingAmber' || (lamp === 'amber' && kind === 'pedestrian');
 
-/** The bulbs that shine for `lamp`; for a flashing lamp, in its light or its dark half. */
+/**
+ * Returns the bulbs that are lit for `lamp`. For a flashing lamp, `isOnPhase` selects the on or off
+ * half of the flash cycle.
+ */
 export const bulbsFor = (
   lamp: Lamp,
   { kind }: Pick<Group, 'kind'>,
@@ -59,14 +71,23 @@ export const bulbsFor = (
   }
 };
 
-/** What road users take these bulbs for: the bulb that permits most counts. */
+/**
+ * Returns the lamp state that road users perceive from the lit bulbs. The most permissive bulb
+ * takes precedence.
+ */
 export const lampOf = (shining: readonly Bulb[]): Lamp => {
   if (shining.includes('green')) return 'green';
   if (shining.includes('amber')) return shining.includes('red') ? 'redAmber' : 'amber';
   return shining.includes('red') ? 'red' : 'dark';
 };
 
-/** The switches that make `heads` show `wanted`, in a safe order. */
+/**
+ * Computes the switch operations that make the signal heads show the requested bulbs.
+ *
+ * @param heads - The signal groups of the intersection.
+ * @param requested - The bulbs to light. A signal group without an entry shows red.
+ * @returns One operation for every bulb, ordered so that it is safe to stop after any of them.
+ */
 export const switchesFor = (heads: readonly Group[], wanted: Bulbs): readonly Switch[] =>
   heads
     .flatMap((head) => {
@@ -86,7 +107,7 @@ const rankOf = (bulb: Bulb, isOn: boolean, isGo: boolean): number => {
   return bulb === 'red' ? 3 : 1;
 };
 
-/** How the shining bulbs differ from the requested ones, as text; undefined when they do not. */
+/** Describes how the lit bulbs differ from the requested bulbs. Returns undefined if they match. */
 export const differenceOf = (
   heads: readonly Group[],
   asked: Bulbs,
@@ -98,7 +119,7 @@ export const differenceOf = (
       const shines = shining[head.id]?.includes(bulb) === true;
       if (isAsked === shines) return [];
       return [
-        `${head.id} ${bulb} ${shines ? 'shines though it is off' : 'is dark though it is on'}`,
+        `${head.id} ${bulb} ${shines ? 'is lit but switched off' : 'is dark but switched on'}`,
       ];
     }),
   );

@@ -1,8 +1,8 @@
 /**
- * Checks a sequence before any lamp follows it: against what is shown now, against itself, and
- * against the accepted sequences of other nodes. The real lamps are checked again at every change.
- * This check exists so that a node learns at once, with groups and instants, what is wrong with its
- * plan.
+ * Validates a sequence before any lamp follows it: against the current lamps, against itself, and
+ * against the accepted sequences of other nodes. The actual lamps are checked again at every
+ * change. This earlier check tells a node immediately what is wrong with its plan, including the
+ * signal groups and times involved.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -25,15 +25,18 @@ import {
   wantedAt,
 } from './timeline.ts';
 
-/** How far ahead a sequence may reach: what a dead node leaves behind must end. */
+/**
+ * Maximum time that a sequence may extend into the future, so that the last sequence of a dead node
+ * eventually ends.
+ */
 export const HORIZON_MS_MAX = 300_000;
 
-/** A group with what it shows now and what it will show. */
+/** A signal group with its current state and its future timeline. */
 export interface Course {
   readonly group: Group;
   readonly shown: Shown;
   readonly timeline: Timeline | undefined;
-  /** Whether the sequence under check commands it. */
+  /** True if the sequence being validated commands this signal group. */
   readonly isCommanded: boolean;
 }
 
@@ -52,7 +55,7 @@ const FOLLOWERS: Partial<Record<Lamp, readonly Lamp[]>> = {
   amber: ['red'],
 };
 
-/** Why the commanded sequences are rejected; undefined when they are accepted. */
+/** Returns the reason for rejecting the commanded timelines, or undefined if they are valid. */
 export const checkCourses = (
   table: Table,
   courses: readonly Course[],
@@ -65,7 +68,7 @@ export const checkCourses = (
     if (problem) return `${group.id}: ${problem}`;
   }
   if (commanded.every(({ timeline }) => isOver(timeline, nowMs))) {
-    return `all of it is past (now ${ms(nowMs)})`;
+    return `the whole sequence is in the past (now ${ms(nowMs)})`;
   }
   const planned = courses.map((course) => ({ ...course, spans: spansOf(course, present) }));
   for (const { group, spans, isCommanded } of planned) {
@@ -89,19 +92,20 @@ const during = ({ fromMs, untilMs }: Span): string =>
 const malformation = (timeline: Timeline, nowMs: number): string | undefined => {
   let fromMs = Number.NEGATIVE_INFINITY;
   for (const { lamp, untilMs } of timeline) {
-    if (!FOLLOWERS[lamp]) return `${lamp} is not for a sequence`;
-    if (!Number.isFinite(untilMs)) return `${lamp} until ${untilMs}`;
-    if (untilMs < fromMs) return `${lamp} until ${ms(untilMs)} follows what ends ${ms(fromMs)}`;
+    if (!FOLLOWERS[lamp]) return `${lamp} is not allowed in a sequence`;
+    if (!Number.isFinite(untilMs)) return `${lamp} has an invalid end time: ${untilMs}`;
+    if (untilMs < fromMs)
+      return `${lamp} ends at ${ms(untilMs)}, before the previous step ends at ${ms(fromMs)}`;
     fromMs = untilMs;
   }
-  if (timeline.at(-1)?.lamp !== 'red') return 'does not end in red';
+  if (timeline.at(-1)?.lamp !== 'red') return 'the timeline does not end in red';
   if (fromMs > nowMs + HORIZON_MS_MAX) {
-    return `ends ${ms(fromMs)}, more than ${ms(HORIZON_MS_MAX)} after now (${ms(nowMs)})`;
+    return `ends at ${ms(fromMs)}, more than ${ms(HORIZON_MS_MAX)} after the current time (${ms(nowMs)})`;
   }
   return undefined;
 };
 
-/** What a group has shown and will show, without a gap. */
+/** Returns the past and future lamp states of a signal group as contiguous intervals. */
 const spansOf = ({ group, shown, timeline }: Course, present: Present): Span[] => {
   const { nowMs } = present;
   const spans = pastOf(shown, nowMs);
@@ -131,7 +135,7 @@ const pastOf = (shown: Shown, nowMs: number): Span[] => {
   if (FOLLOWERS[lamp] && claim !== 'none') {
     return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
   }
-  // Flashing ends through the start-up red, which `Heads` enforces.
+  // Flashing always ends with the start-up red, which `SignalHeads` enforces.
   const redFromMs = lamp === 'red' ? dueMs : nowMs;
   const lit: Span = {
     lamp: 'amber',
@@ -143,7 +147,8 @@ const pastOf = (shown: Shown, nowMs: number): Span[] => {
 };
 
 /**
- * A group at red that is too late for the green of its timeline stays red until that green is over.
+ * Returns the time until which a red signal group stays red. If too little of its scheduled green
+ * remains for the minimum green, the group skips that green entirely.
  */
 const missedUntil = (group: Group, timeline: Timeline | undefined, present: Present): number => {
   const { nowMs } = present;
@@ -165,12 +170,12 @@ const unlawfulSpan = (group: Group, spans: readonly Span[]): string | undefined 
       return `${next.lamp} ${during(next)} cannot follow ${span.lamp} ${during(span)}`;
     }
     if (span.lamp === 'amber' && span.untilMs - span.fromMs < amberMs - TOLERANCE_MS) {
-      return `amber ${during(span)} is less than its ${ms(amberMs)}`;
+      return `amber ${during(span)} is shorter than the required ${ms(amberMs)}`;
     }
     if (!isGreen(span.lamp)) continue;
     if (!isGreen(spans[k - 1]?.lamp ?? 'red')) greenFromMs = span.fromMs;
     if (next?.lamp === 'amber' && span.untilMs - greenFromMs < minGreenMs - TOLERANCE_MS) {
-      return `green ${during({ ...span, fromMs: greenFromMs })} is less than its minimum of ${ms(minGreenMs)}`;
+      return `green ${during({ ...span, fromMs: greenFromMs })} is shorter than the minimum of ${ms(minGreenMs)}`;
     }
   }
   return undefined;
@@ -178,7 +183,10 @@ const unlawfulSpan = (group: Group, spans: readonly Span[]): string | undefined 
 
 type Planned = Course & { readonly spans: readonly Span[] };
 
-/** Where `a`, lit or just ended, conflicts with `b`, lit. */
+/**
+ * Describes the first time at which `b` releases traffic while the conflicting group `a` is active
+ * or in its red clearance. Returns undefined if that never happens.
+ */
 const meeting = (
   table: Table,
   [a, b]: readonly [Planned, Planned],
@@ -199,7 +207,8 @@ const meeting = (
       ] as const;
       if (!table.clash(...pair)) continue;
       return fromMs >= mine.untilMs
-        ? `${second}: ${other.lamp} ${during(other)} comes within the red clearance of ${first}, which ends ${ms(clearMs)}`
+        ? `${second}: ${other.lamp} ${during(other)} overlaps the red clearance of ${first}, ` +
+            `which ends at ${ms(clearMs)}`
         : `${second}: ${other.lamp} ${during(other)} conflicts with ${first}: ${mine.lamp} ${during(mine)}`;
     }
   }

@@ -1,8 +1,8 @@
 /**
- * The node's side of the connection to its lamp driver. It reconnects, learns the driver's clock
- * from the best of recent round trips (Cristian 1989), and converts instants from the node's clock
- * to the driver's as it sends. A sequence that cannot be sent now is not kept, because a late one
- * is useless.
+ * The node's client for its lamp driver. It reconnects automatically, estimates the driver's clock
+ * from the best recent round trip (Cristian 1989), and converts times from the node's clock to the
+ * driver's clock when it sends. A sequence that cannot be sent immediately is dropped rather than
+ * queued, because a late sequence is useless.
  */
 import { connect, type Socket } from 'node:net';
 import {
@@ -24,37 +24,49 @@ import { hearLines } from './lines.ts';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 1_000;
-/** Interval between clock comparisons: short at first, so that the node is ready soon. */
+/**
+ * Clock synchronisation runs at a short interval at first, so that the node becomes ready quickly.
+ */
 const SYNC_FIRST_MS = 50;
 const SYNC_FIRST_TIMES = 4;
 const SYNC_MS = 1_000;
 /**
- * A driver that leaves this many requests unanswered is stopped or stuck; the client reconnects.
+ * Maximum number of unanswered time requests. At this limit the client assumes that the driver is
+ * paused or hung, and reconnects.
  */
 const UNANSWERED_MAX = 6;
 const UNREAD_BYTES_MAX = 262_144;
 
-/** Callbacks of the node. They run in the socket's events and must not throw. */
+/** The node's callbacks for driver events. They run in socket event handlers and must not throw. */
 export interface LampsHeard {
   /**
-   * The driver accepted this node and its clock is known. `digest` identifies the description that
-   * the driver checks against.
+   * Called once the driver has accepted this node and the clock offset is known. `digest`
+   * identifies the intersection description that the driver validates commands against.
    */
   readonly entered: (line: LampsEntered) => void;
-  /** The clocks were compared again; `synced` may be more precise now. */
+  /**
+   * Called after each further clock synchronisation, which may have improved the estimate from
+   * `clockOffset`.
+   */
   readonly compared: () => void;
-  /** A sequence was accepted or refused. */
+  /** Called when the driver accepts or rejects a sequence. */
   readonly answer: (line: LampsAnswer) => void;
-  /** What the lamps show: after entering, and at every change. */
+  /** Called with the current lamp states after registration and on every change. */
   readonly showing: (line: LampsShowing) => void;
-  /** A cabinet input was set or cleared. Inputs that are set are reported after entering. */
+  /**
+   * Called when a cabinet input is set or cleared. Inputs that are already active are reported
+   * after registration.
+   */
   readonly input: (line: LampsInput) => void;
   /**
-   * One of our lines was malformed or not allowed, for instance because this node does not serve
-   * the intersection.
+   * Called when the driver rejects a line as malformed or not allowed, for example because this
+   * node does not serve the intersection.
    */
   readonly refused: (reason: string) => void;
-  /** The connection was lost or could not be made. The client retries until `close`. */
+  /**
+   * Called when the connection is lost or cannot be established. The client retries until `close`
+   * is called.
+   */
   readonly lost: (reason: string) => void;
 }
 
@@ -63,19 +75,19 @@ export interface LampsClientOptions {
   readonly node: string;
   readonly intersection: string;
   readonly incarnation: number;
-  /** The node's monotonic clock. In milliseconds. */
+  /** Returns the node's monotonic time in milliseconds. */
   readonly now: () => number;
   readonly heard: LampsHeard;
 }
 
-/** A sequence with its instants on the node's clock. */
+/** A lamp sequence whose times are on the node's clock. */
 export interface NodeSequence {
   readonly counter: number;
   readonly notAfterMs: number;
   readonly timelines: Timelines;
 }
 
-/** What people ordered, with its end on the node's clock. */
+/** An operator override to flashing or dark lamps, with its end time on the node's clock. */
 export interface NodeFlash {
   readonly counter: number;
   readonly lamps: LampsFlash['lamps'];
@@ -84,20 +96,23 @@ export interface NodeFlash {
 
 export interface LampsClient {
   /**
-   * Sends at once or not at all: false when disconnected or before the clocks have been compared.
+   * Sends a sequence immediately, without queueing. Returns false if the client is disconnected or
+   * the clock offset is not known yet.
    */
   send(sequence: NodeSequence): boolean;
-  /** The same for flashing or dark lamps. */
+  /**
+   * Sends an override to flashing or dark lamps. Returns false under the same conditions as `send`.
+   */
   flash(order: NodeFlash): boolean;
   /** Announces that this incarnation will send no more commands. */
   leave(): void;
-  /** Closes the connection for good, after pending lines have been sent. */
+  /** Flushes pending lines and closes the connection permanently. */
   close(): void;
-  /** The driver's clock minus ours, and the greatest error of that difference. */
+  /** Returns the estimated clock offset (driver minus node) and its error bound. */
   synced(): Synced | undefined;
 }
 
-/** Connects, and reconnects until it is closed. */
+/** Connects to a lamp driver, and reconnects until the client is closed. */
 export const connectLamps = (options: LampsClientOptions): LampsClient => new Line(options);
 
 class Line implements LampsClient {
@@ -105,7 +120,7 @@ class Line implements LampsClient {
   #clocks = new ClockComparison();
   #socket: Socket | undefined;
   #isIn = false;
-  /** The driver's acceptance, kept until the clocks have been compared too. */
+  /** The driver's `lamps.entered` reply, buffered until the clock offset is known. */
   #entered: LampsEntered | undefined;
   #isClosed = false;
   #failures = 0;
@@ -155,8 +170,8 @@ class Line implements LampsClient {
     this.#isClosed = true;
     clearTimeout(this.#retry);
     clearTimeout(this.#sync);
-    // Pending lines are still sent, but a driver that does not hang up does not keep the process
-    // alive.
+    // `end` flushes pending lines. `unref` lets the process exit even if the driver never closes
+    // its side.
     this.#socket?.end();
     this.#socket?.unref();
     this.#isIn = false;
@@ -224,7 +239,7 @@ class Line implements LampsClient {
 
   #exchange(firstTimes: number): void {
     if (this.#clocks.unanswered >= UNANSWERED_MAX) {
-      this.#socket?.destroy(new Error('the driver does not answer'));
+      this.#socket?.destroy(new Error('the driver is not responding'));
       return;
     }
     this.#write({ type: 'lamps.time', id: this.#clocks.asked(this.#options.now()) });
@@ -240,6 +255,6 @@ class Line implements LampsClient {
   }
 }
 
-/** Converts an instant of the node's clock to the driver's, to the microsecond. */
+/** Converts a time from the node's clock to the driver's clock, rounded to the microsecond. */
 const shift = (instantMs: number, { offsetMs }: Synced): number =>
   Math.round((instantMs + offsetMs) * 1000) / 1000;

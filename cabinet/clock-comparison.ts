@@ -1,10 +1,10 @@
 /**
- * Compares two clocks by round trips (Cristian 1989). Half of a round trip bounds the error of its
- * sample, and the bound grows with the sample's age, because crystals drift. The sample with the
- * smallest bound is used.
+ * Estimates the offset between two clocks from round trips (Cristian 1989). The error of a sample
+ * is bounded by half its round-trip time, and the bound grows with the sample's age because of
+ * clock drift. The sample with the smallest bound is used.
  */
 
-/** The other clock minus ours, and the greatest error of that difference. */
+/** A clock offset (remote minus local) and its error bound. */
 export interface Synced {
   readonly offsetMs: number;
   readonly boundMs: number;
@@ -14,18 +14,18 @@ interface Sample extends Synced {
   readonly atMs: number;
 }
 
-/** How far two clocks of one host or street may drift apart in a millisecond: 100 ppm. */
+/** Maximum relative drift between two clocks on the same host or in the same street: 100 ppm. */
 const DRIFT_MAX = 1e-4;
 const SAMPLES_MAX = 8;
 const QUESTIONS_MAX = 16;
 
 export class ClockComparison {
   #nextId = 0;
-  /** When each open request was sent. */
+  /** The send time of each pending request, keyed by request id. */
   readonly #asked = new Map<number, number>();
   #samples: readonly Sample[] = [];
 
-  /** Registers a request that is sent now, and returns its id. */
+  /** Records a request sent at `nowMs` and returns its id. */
   asked(nowMs: number): number {
     const id = this.#nextId++;
     this.#asked.set(id, nowMs);
@@ -33,12 +33,12 @@ export class ClockComparison {
     return id;
   }
 
-  /** How many requests are unanswered. */
+  /** Number of requests that have no response yet. */
   get unanswered(): number {
     return this.#asked.size;
   }
 
-  /** Registers the answer to a request. Answers without a request are ignored. */
+  /** Records the response to a request. Responses with an unknown id are ignored. */
   answered({ id, nowMs: theirs }: { id: number; nowMs: number }, nowMs: number): void {
     const askedMs = this.#asked.get(id);
     if (askedMs === undefined) return;
@@ -48,7 +48,10 @@ export class ClockComparison {
     this.#samples = [...this.#samples, sample].slice(-SAMPLES_MAX);
   }
 
-  /** The best comparison at `nowMs`; undefined before the first answer. */
+  /**
+   * Returns the offset estimate with the smallest error bound at `nowMs`, or undefined before the
+   * first response.
+   */
   synced(nowMs: number): Synced | undefined {
     return this.#samples
       .map(({ offsetMs, boundMs, atMs }) => ({

@@ -1,19 +1,20 @@
 /**
- * Decides which node commands a group, and which of its commands is the newest. A paused process
- * that was replaced by its own successor still believes that it is in command; its lower
- * incarnation or counter is the fencing token that exposes it (sequencers, Burrows 2006).
+ * Determines which node commands a signal group, and rejects stale commands. A paused process that
+ * has been replaced by a newer incarnation may resume and keep sending commands. The incarnation
+ * and counter act as a fencing token that identifies those commands as stale (sequencers, Burrows
+ * 2006).
  */
 
 import type { LampsSequence } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { isLater, type LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 
-/** The counter of an incarnation that has left: no later one exists. */
+/** Counter value that marks an incarnation as having left. No command can have a higher counter. */
 const LEFT = Number.MAX_SAFE_INTEGER;
 
 type Word = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
 
-/** The node that commands a group. */
+/** Returns the id of the node that commands a signal group. */
 export const commanderOf = ({ node, nodes }: Intersection, group: string): string | undefined =>
   node ?? (nodes && Object.hasOwn(nodes, group) ? nodes[group] : undefined);
 
@@ -25,51 +26,61 @@ export class CommandFence {
     this.#intersection = intersection;
   }
 
-  /** The last accepted command of `node`; undefined when there was none. */
+  /**
+   * Returns the fencing token of the last command accepted from `node`, or undefined if there is
+   * none.
+   */
   lastWordOf(node: string): LastSequence | undefined {
     return this.#fences.get(node);
   }
 
-  /** Why this command is rejected; undefined when it is accepted. */
+  /** Returns the reason for rejecting a command, or undefined if it is acceptable. */
   refusal(word: Word): string | undefined {
     const named = Object.keys(word.timelines);
     const groups = this.#intersection.groups.map(({ id }) => id);
     const unknown = named.find((id) => !groups.includes(id));
-    if (unknown !== undefined) return `no group ${unknown}`;
+    if (unknown !== undefined) return `unknown signal group ${unknown}`;
     const node = this.#commander(word);
     const foreign = named.find((id) => commanderOf(this.#intersection, id) !== node);
     if (foreign !== undefined || node === undefined) {
-      return `groups of more than one node: ${named[0]} and ${foreign}`;
+      return `signal groups ${named[0]} and ${foreign} are commanded by different nodes`;
     }
     const missing = groups.find(
       (id) => commanderOf(this.#intersection, id) === node && !named.includes(id),
     );
-    if (missing !== undefined) return `${missing}: no timeline, but ${node} commands it too`;
+    if (missing !== undefined)
+      return `${missing}: timeline is missing, although ${node} commands this signal group`;
     return this.lateness(node, word);
   }
 
-  /** Why a command is not the newest of its node; undefined when it is. */
+  /**
+   * Returns a rejection reason if the command is not newer than the last one accepted from `node`,
+   * otherwise undefined.
+   */
   lateness(node: string, word: LastSequence): string | undefined {
     const fence = this.#fences.get(node);
     if (fence && !isLater(word, fence)) {
-      const last = fence.counter === LEFT ? `its leave in ${fence.incarnation}` : textOf(fence);
-      return `${node} said ${textOf(word)}, not later than ${last}`;
+      const last =
+        fence.counter === LEFT
+          ? `the leave message of incarnation ${fence.incarnation}`
+          : textOf(fence);
+      return `stale command from ${node}: ${textOf(word)} is not newer than ${last}`;
     }
     return undefined;
   }
 
-  /** Remembers an accepted command: only later ones are accepted from now on. */
+  /** Records an accepted command, so that only newer commands are accepted afterwards. */
   accepted(word: Word): void {
     const node = this.#commander(word);
     if (node !== undefined) this.heed(node, word);
   }
 
-  /** Accepts only later commands of `node` from now on. */
+  /** Advances the fence of `node`, so that only newer commands from that node are accepted. */
   heed(node: string, { incarnation, counter }: LastSequence): void {
     this.#fences.set(node, { incarnation, counter });
   }
 
-  /** Accepts nothing more from this incarnation of `node`. */
+  /** Rejects all further commands from this incarnation of `node`. */
   left(node: string, incarnation: number): void {
     const fence = { incarnation, counter: LEFT };
     const known = this.#fences.get(node);

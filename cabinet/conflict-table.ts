@@ -1,22 +1,27 @@
 /**
- * The conflict table of the lamp driver: what each lamp state claims of the road, and which claims
- * of two groups exclude each other. It repeats on purpose what `protocol` knows, because a check
- * that shares its table with what it checks shares its mistakes.
+ * The lamp driver's conflict table: the claim on the road that each lamp state makes, and which
+ * claims of two signal groups are mutually exclusive. It deliberately duplicates logic in
+ * `protocol`, because a check that shared its table with the code under check would also share its
+ * bugs.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 
 /**
- * What a road user who obeys a lamp may use: nothing, the road, or what others leave of it. Where
- * all lamps flash amber or are dark by order, everybody is `cautious`: the signs count.
+ * The priority that a lamp gives to road users: `none` (stop), `protected` (exclusive use of the
+ * road) or `yielding` (proceed after giving way). `cautious` applies to all groups when an operator
+ * override makes the lamps flash amber or go dark, so that road signs determine priority.
  */
 export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
 
-/** Amber after a permissive green still yields; `claimOf` knows the lamp before it. */
+/**
+ * The claim of each lamp state. Amber after a permissive green still yields, which `claimOf`
+ * handles using the previous claim.
+ */
 const CLAIMS: Record<Lamp, Claim> = {
   red: 'none',
-  // Nobody may go yet, but will at any moment, so it counts as lit against groups that it does not
+  // Traffic is about to start, so red-amber conflicts with every group that this group does not
   // yield to.
   redAmber: 'yielding',
   green: 'protected',
@@ -27,43 +32,51 @@ const CLAIMS: Record<Lamp, Claim> = {
   dark: 'none',
 };
 
-/** The claim of `lamp` when it follows a lamp that claimed `before`. */
+/** Returns the claim of `lamp`, given the claim of the preceding lamp state. */
 export const claimOf = (lamp: Lamp, before: Claim = 'none'): Claim =>
   lamp === 'amber' && before === 'yielding' ? 'yielding' : CLAIMS[lamp];
 
 export const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
-/** What a group shows, and which parts of its past still restrict it. */
+/** The current lamp state of a signal group, and the history that still constrains it. */
 export interface Shown {
   readonly lamp: Lamp;
   readonly claim: Claim;
-  /** When the lamp had really changed. Ambers and clearances are measured from here. */
+  /**
+   * The time at which the lamp actually changed. Amber and red clearance intervals are measured
+   * from this time.
+   */
   readonly sinceMs: number;
-  /** When it should have changed by its sequence. New sequences are checked against this. */
+  /**
+   * The time at which the sequence scheduled the change. New sequences are validated against this
+   * time.
+   */
   readonly dueMs: number;
   /**
-   * Since when it has been green without interruption, by its sequence: the minimum green of new
-   * sequences is checked from here.
+   * The scheduled start of the current uninterrupted green. The minimum green of new sequences is
+   * validated from this time.
    */
   readonly greenSinceMs: number;
-  /** Since when its green has really been lit. No green ends before its minimum from here. */
+  /** The time at which the green was actually lit. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
-  /** What it claimed before it ended: this claim determines its red clearance. */
+  /** The claim that the group held before it turned red. It determines the red clearance. */
   readonly ended: Claim;
   /**
-   * Until when those whom a protected green let in may still be inside, although it is permissive by
-   * now. Until then it still claims the road.
+   * The time until which vehicles that entered on a protected green may still be in the junction
+   * after that green turned permissive. The group's claim counts as protected until then.
    */
   readonly insideUntilMs?: number;
 }
 
-/** What a group claims at one instant. */
+/** A signal group and its claim at one point in time. */
 export interface Claimant {
   readonly group: string;
   readonly claim: Claim;
 }
 
-/** The durations of a group in milliseconds. */
+/**
+ * Returns the minimum green, amber and red clearance durations of a signal group in milliseconds.
+ */
 export const durationsOf = (group: Group) => ({
   minGreenMs: group.minGreenS * 1000,
   amberMs: group.amberS * 1000,
@@ -71,15 +84,15 @@ export const durationsOf = (group: Group) => ({
 });
 
 /**
- * How long a driver that does not know the past shows red: until every vehicle has left the
- * junction.
+ * Returns how long a driver shows all-red when the previous lamp states are unknown: long enough
+ * for every vehicle to clear the junction.
  */
 export const startUpMsOf = ({ groups }: Intersection): number =>
   Math.max(...groups.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 
 /**
- * How long a driver that is told to stop takes at most: a green that has just begun lasts its minimum,
- * then come amber and clearance.
+ * Returns the maximum time that a driver needs to shut down: the minimum green of a green that has
+ * just started, plus amber and red clearance.
  */
 export const stopMsMaxOf = ({ groups }: Intersection): number =>
   Math.max(
@@ -89,12 +102,13 @@ export const stopMsMaxOf = ({ groups }: Intersection): number =>
   );
 
 export interface Table {
-  /** Whether the two must not be lit together. */
+  /** Returns true if the two claims must not be active at the same time. */
   readonly clash: (a: Claimant, b: Claimant) => boolean;
 }
 
 /**
- * Builds the table of one intersection. A pair in both `conflicts` and `yields` follows `yields`.
+ * Builds the conflict table of an intersection. If a pair is listed in both `conflicts` and
+ * `yields`, `yields` takes precedence.
  */
 export const createTable = ({ conflicts, yields }: Intersection): Table => {
   const foes = pairs(conflicts);
@@ -120,7 +134,7 @@ const pairs = (list: readonly (readonly [string, string])[]) => {
   return found;
 };
 
-/** The first two that conflict; undefined when all may be lit together. */
+/** Returns the first conflicting pair of claims, or undefined if there is no conflict. */
 export const firstClash = (
   table: Table,
   claimants: readonly Claimant[],

@@ -1,6 +1,6 @@
 /**
- * A connection to the lamp drivers, with the node or operator behind it, and what it is allowed to
- * send.
+ * The state of one client (a node or an operator) connected to the lamp drivers, and the checks
+ * that authorise its commands.
  */
 import type { Socket } from 'node:net';
 import type {
@@ -14,30 +14,36 @@ import type { Driver } from './driver.ts';
 
 export interface ConnectedClient {
   readonly socket: Socket;
-  /** The identity that it gave, by intersection. */
+  /** The client's `lamps.enter` registrations, keyed by intersection id. */
   readonly entered: Map<string, LampsEnter>;
-  /** Intersections at which it has set an input: it receives their lamps. */
+  /**
+   * The intersections whose lamp changes the client has subscribed to, explicitly or by setting an
+   * input.
+   */
   readonly watches: Set<string>;
-  /** The nonce that it must sign to clear a latch. */
+  /** The nonce that the client must sign to clear a latch. */
   nonce?: string | undefined;
-  /** How many malformed lines it has sent. */
+  /** Number of malformed lines received from the client. */
   malformed: number;
 }
 
-/** Recognises operators, where they have a key. */
+/** Authenticates operators, if an operator key is configured. */
 export interface Operators {
   readonly hasOperators: boolean;
   nonce(): string;
   hasSigned(word: string, proof: string): boolean;
 }
 
-/** Whether a client may clear a latch, why not, or what it must sign first. */
+/**
+ * Authorises a request to clear a latch. Returns `refused` with a reason, a `nonce` that the client
+ * must sign first, or an empty object if the request is allowed.
+ */
 export const clearanceOf = (
   client: ConnectedClient,
   { intersection, proof }: LampsClear,
   operators: Operators | undefined,
 ): { readonly refused?: string; readonly nonce?: string } => {
-  if (client.entered.size > 0) return { refused: 'an operator clears a latch, no node' };
+  if (client.entered.size > 0) return { refused: 'only an operator can clear a latch, not a node' };
   if (!operators?.hasOperators) return {};
   const { nonce } = client;
   client.nonce = undefined;
@@ -47,10 +53,12 @@ export const clearanceOf = (
   }
   const isProven =
     nonce !== undefined && operators.hasSigned(clearWord(intersection, nonce), proof);
-  return isProven ? {} : { refused: 'this takes the operator’s key' };
+  return isProven ? {} : { refused: 'clearing a latch requires the operator key' };
 };
 
-/** Why a client may not command these lamps; undefined when it may. */
+/**
+ * Returns the reason why a client may not send this lamp command, or undefined if it is allowed.
+ */
 export const refusalOf = (
   client: ConnectedClient,
   line: LampsSequence | LampsFlash,
@@ -58,8 +66,9 @@ export const refusalOf = (
 ): string | undefined => {
   const { intersection, incarnation } = line;
   const entered = client.entered.get(intersection);
-  if (!entered) return 'enter first';
-  if (entered.incarnation !== incarnation) return `entered as ${entered.incarnation}`;
+  if (!entered) return 'not registered: send lamps.enter first';
+  if (entered.incarnation !== incarnation)
+    return `the connection is registered as incarnation ${entered.incarnation}`;
   if (line.type === 'lamps.flash') return undefined;
   const { timelines } = line;
   const foreign = Object.keys(timelines).find((group) => {

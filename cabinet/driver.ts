@@ -1,20 +1,20 @@
 /**
- * The lamp driver of one intersection: it has the last word on what is lit, and runs outside the
- * nodes. It follows timed sequences on its own clock, so a node that dies, hangs or returns with
- * outdated commands cannot leave a lamp stuck or light it again. It never lights what the conflict
- * table forbids, whoever asks. Without commands it shows red, then flashes.
+ * The lamp driver of one intersection. It runs outside the nodes and has final authority over the
+ * lamps. It executes timed sequences on its own clock, so a node that crashes, hangs or resumes
+ * with stale commands cannot leave a lamp stuck or light it again. It never lights a combination
+ * that the conflict table forbids, regardless of the sender. Without commands it shows red and then
+ * flashes.
  *
- * Safety rests on `Heads` alone, which changes lamps by what they really showed and for how long.
- * This file decides only what is wanted, and when to check again. A judge that shares no code with
- * it sees every change before the lamps do; a change that it finds unsafe is not shown and latches
- * the intersection. The driver shares no code with the machines either, because it guards against
- * their mistakes.
+ * Safety depends only on `SignalHeads`, which changes lamps based on their actual states and
+ * durations. This file only determines the target states and when to evaluate them again. An
+ * independent safety checker inspects every change before it reaches the lamps; an unsafe change is
+ * not shown and latches the intersection. The driver also shares no code with the machines, because
+ * it guards against their bugs.
  *
- * After a fault all heads flash red, never amber: lamps that cannot be trusted must not tell
- * anybody that they have priority.
+ * After a fault all heads flash red, never amber: unreliable lamps must not give anyone priority.
  *
- * The drivers of a shared intersection do not talk to each other. Rejected: a connection between
- * them, which would need a second protocol with the same problems as the nodes have.
+ * The drivers of a shared intersection do not communicate with each other. A connection between
+ * them would need a second protocol, with the same failure modes as the protocol between the nodes.
  */
 
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
@@ -38,8 +38,8 @@ import { type Latch, type Later, whenThere } from './latch.ts';
 import { isOver, nextChangeMs, wantedAt } from './timeline.ts';
 
 /**
- * A timer that fires later than this was asleep, not late: the host was suspended or the process
- * was stopped. Earlier commands are then no longer valid.
+ * A timer that is late by more than this indicates that the host was suspended or the process was
+ * paused. All earlier commands are then discarded.
  */
 export const SLEEP_MS_MIN = 3_000;
 
@@ -48,81 +48,98 @@ export interface DriverOptions {
   readonly clock: DriverClock;
   readonly latch: Latch;
   /**
-   * Lights the lamps. Called at once with red, and then at every change. `byOrder`: they flash or are
-   * dark because people ordered it.
+   * Switches the lamps. Called with red at start-up, and then on every change. `byOrder` is true if
+   * the lamps are flashing or dark because of an operator override.
    */
   readonly show: (lamps: Lamps, nowMs: number, byOrder: boolean) => void;
-  /** Receives what an operator should know: a latch, a suspension, a green that was skipped. */
+  /**
+   * Called with messages for the operator, for example about a latch, a suspension or a skipped
+   * green.
+   */
   readonly report: (message: string) => void;
   /**
-   * The present fault of the lamps, where it can be sensed. No latch is cleared while there is one.
+   * Returns the current lamp fault, if the hardware can detect faults. A latch cannot be cleared
+   * while a fault is present.
    */
   readonly fault?: () => string | undefined;
 }
 
 /** The result of an operator's command to clear a latch. */
 export interface Cleared {
-  /** Why it was latched; absent when it was not. */
+  /** The cause of the latch. Absent if the driver was not latched. */
   readonly reason?: string;
-  /** Why it stays latched. */
+  /** The reason why the latch could not be cleared. */
   readonly refused?: string;
 }
 
 /** A node's command to the driver: `lamps.sequence` without its envelope. */
 export type Command = Omit<LampsSequence, 'type' | 'intersection'>;
 
-/** What people ordered: `lamps.flash` without its envelope. */
+/** An operator override to flashing or dark lamps: `lamps.flash` without its envelope. */
 export type Flash = Omit<LampsFlash, 'type' | 'intersection'>;
 
-/** What a driver does, and why. */
+/** The current mode of a driver and its cause. */
 export interface Standing {
   readonly mode: DriverMode;
-  /** Why it is latched. */
+  /** The cause of the latch, if the driver is latched. */
   readonly reason?: string;
   readonly ordered?: Ordered;
 }
 
 export interface Driver {
   readonly intersection: Intersection;
-  /** Follows the sequence, or returns why not and goes on as before. Never throws. */
+  /**
+   * Starts executing a sequence. If the sequence is rejected, returns the reason and continues with
+   * the previous one. Never throws.
+   */
   accept(command: Command): { refused?: string };
   /**
-   * Ends every green, then flashes or turns dark until `untilMs` or the next sequence. Or returns why
-   * not, and goes on as before.
+   * Ends every green, then shows flashing or dark lamps until `untilMs` or the next sequence. If
+   * the override is rejected, returns the reason and changes nothing.
    */
   flash(node: string, order: Flash): { refused?: string };
   /**
-   * Accepts nothing more from this incarnation of the node. Accepted sequences run to their end.
+   * Rejects all further commands from this incarnation of the node. Sequences that were already
+   * accepted run to completion.
    */
   leave(node: string, incarnation: number): void;
   /**
-   * The last accepted command of a node. Only commands of a later incarnation or counter are
-   * accepted.
+   * Returns the fencing token of the last command accepted from a node. A new command must have a
+   * higher incarnation or counter.
    */
   lastWordOf(node: string): LastSequence | undefined;
-  /** What is shown. */
+  /** Returns the current lamp states. */
   lamps(): Lamps;
   standing(): Standing;
-  /** Whether road users may be moving on these lamps, or will be by an accepted sequence. */
+  /**
+   * Returns true if traffic may be moving under the current lamps, or if an accepted sequence has
+   * not finished.
+   */
   isBusy(): boolean;
-  /** What the lamps really show, where the cabinet can sense it. A conflict latches. */
+  /**
+   * Checks the lamp states that the cabinet has read back from the hardware, and latches if they
+   * conflict.
+   */
   sensed(lamps: Lamps): void;
-  /** The lamps do not follow their commands: latches. */
+  /** Latches the driver because the lamps do not follow their commands. */
   fail(reason: string): void;
-  /** The host was suspended, and its monotonic clock with it: drops every sequence. */
+  /** Discards all sequences after the host, and therefore its monotonic clock, was suspended. */
   suspended(byMs: number): void;
-  /** An operator has inspected the lamps: ends the latch through steady red. */
+  /**
+   * Clears the latch after an operator has inspected the lamps. The driver restarts with steady
+   * red.
+   */
   clear(): Later<Cleared>;
   /**
-   * Ends every green as soon as its minimum allows, with its amber and clearance, accepts nothing
-   * more, then calls `ended`.
+   * Shuts the driver down. Rejects further commands, ends every green after its minimum duration,
+   * completes amber and red clearance, and then calls `onStopped`.
    */
   end(ended: () => void): void;
-  /** Whether `end` was called. */
+  /** Returns true once `stop` has been called. */
   isEnding(): boolean;
 }
 
-/** Starts with red. */
+/** Creates a lamp driver. It starts with all-red, or with flashing red if a latch is stored. */
 export const createDriver = (options: DriverOptions): Driver => new LampDriver(options);
 
 class LampDriver implements Driver {
@@ -137,14 +154,17 @@ class LampDriver implements Driver {
   readonly #alarm: Alarm;
   #judge: Judge;
   #mode: DriverMode = 'steady';
-  /** Why it latched. */
+  /** The cause of the latch. */
   #reason = '';
-  /** While a latch is being removed from the disk: whether the lamps have failed since. */
+  /**
+   * Set while the stored latch is being deleted. Records whether the lamps have failed again in the
+   * meantime.
+   */
   #clearing: { hasFailed: boolean } | undefined;
-  /** What people ordered instead of signals. */
+  /** The active operator override to flashing or dark lamps. */
   #ordered: Pick<Flash, 'lamps' | 'untilMs'> | undefined;
   #timelines = new Map<string, Timeline>();
-  /** No green before this instant: start-up red. */
+  /** The end of the start-up red. No green may start before this time. */
   #greenFromMs: number;
   #missed = new Set<string>();
   #ended: () => void = () => {};
@@ -208,13 +228,16 @@ class LampDriver implements Driver {
   #flashRefusal(node: string, order: Flash, nowMs: number): string | undefined {
     const { untilMs } = order;
     const [now, end, most] = [nowMs, untilMs, HORIZON_MS_MAX].map((ms) => `${Math.round(ms)} ms`);
-    if (!(untilMs > nowMs)) return `all of it is past (now ${now})`;
+    if (!(untilMs > nowMs)) return `the whole override is in the past (now ${now})`;
     if (untilMs > nowMs + HORIZON_MS_MAX)
-      return `ends ${end}, more than ${most} after now (${now})`;
+      return `ends at ${end}, more than ${most} after the current time (${now})`;
     return this.#fence.lateness(node, order);
   }
 
-  /** Ends the greens of one node. Others may have greens that it does not know of. */
+  /**
+   * Ends only the greens that `node` commands. Other nodes may have greens that this node is
+   * unaware of.
+   */
   #endGreensOf(node: string): void {
     const ending = this.#heads.endGreens();
     for (const { id } of this.intersection.groups) {
@@ -251,18 +274,19 @@ class LampDriver implements Driver {
 
   sensed(lamps: Lamps): void {
     const clash = this.#heads.clash(lamps);
-    if (clash) this.#latchTo(`sensed ${clash}`, readClock(this.#clock));
+    if (clash) this.#latchTo(`sensed conflicting lamps: ${clash}`, readClock(this.#clock));
   }
 
-  // Bulbs may fail while they are switched. `now` could then find a suspension, and change them too.
+  // A bulb may fail in the middle of a lamp change. Avoid `clock.now()` here, because it could
+  // detect a suspension and start a nested lamp change.
   fail(reason: string): void {
-    if (this.#mode === 'latched') this.#report(`while latched: ${reason}`);
+    if (this.#mode === 'latched') this.#report(`lamp fault while latched: ${reason}`);
     this.#latchTo(reason, readClock(this.#clock));
   }
 
   suspended(byMs: number): void {
     const nowMs = this.#clock.now();
-    this.#drop(`slept with its host for ${Math.round(byMs)} ms`, nowMs);
+    this.#drop(`the host was suspended for ${Math.round(byMs)} ms`, nowMs);
     this.#step(nowMs);
   }
 
@@ -271,8 +295,8 @@ class LampDriver implements Driver {
     const reason = this.#reason;
     const refuse = (why: string) => ({ reason, refused: `the latch cannot be cleared: ${why}` });
     const fault = this.#fault();
-    if (fault !== undefined) return { reason, refused: `still wrong: ${fault}` };
-    if (this.#clearing) return refuse('another operator is doing that');
+    if (fault !== undefined) return { reason, refused: `the fault is still present: ${fault}` };
+    if (this.#clearing) return refuse('another operator is already clearing it');
     const clearing = { hasFailed: false };
     this.#clearing = clearing;
     return whenThere(this.#latch.write(undefined), (trouble) => {
@@ -314,17 +338,20 @@ class LampDriver implements Driver {
     return this.#mode === 'ending' || this.#mode === 'ended';
   }
 
-  /** Why it obeys nobody. */
+  /** Returns the reason why the driver currently rejects all commands, if there is one. */
   #barred(): string | undefined {
     if (this.#mode === 'latched') return `${LATCHED_PREFIX}${this.#reason}`;
-    return this.isEnding() ? 'the driver is ending' : undefined;
+    return this.isEnding() ? 'the driver is shutting down' : undefined;
   }
 
   #refusal(command: Command, nowMs: number): string | undefined {
     const barred = this.#barred();
     if (barred !== undefined) return barred;
     if (!(nowMs <= command.notAfterMs)) {
-      return `too late: not after ${Math.round(command.notAfterMs)} ms, now ${Math.round(nowMs)} ms`;
+      return (
+        `the command arrived too late: deadline ${Math.round(command.notAfterMs)} ms, ` +
+        `now ${Math.round(nowMs)} ms`
+      );
     }
     const misplaced = this.#fence.refusal(command);
     if (misplaced) return misplaced;
@@ -332,10 +359,11 @@ class LampDriver implements Driver {
     return checkCourses(this.#heads.table, courses, this.#heads.present(nowMs));
   }
 
-  /** Updates the lamps to the present instant. */
+  /** Applies all lamp changes that are due at `nowMs`. */
   #step(nowMs: number): void {
     const lateMs = this.#alarm.lateMs(nowMs);
-    if (lateMs > SLEEP_MS_MIN) this.#drop(`slept ${Math.round(lateMs)} ms`, nowMs);
+    if (lateMs > SLEEP_MS_MIN)
+      this.#drop(`the process was paused for ${Math.round(lateMs)} ms`, nowMs);
     if (this.#mode === 'flashing' && this.#ordered && nowMs >= this.#ordered.untilMs) {
       this.#ordered = undefined;
       this.#flash(nowMs);
@@ -345,7 +373,7 @@ class LampDriver implements Driver {
     while (this.#heads.pass(nowMs, want, this.#greenFromMs)) {
       const clash = this.#heads.clash(this.lamps());
       if (clash) {
-        this.#latchTo(`about to show ${clash}`, nowMs);
+        this.#latchTo(`blocked conflicting lamps: ${clash}`, nowMs);
         return;
       }
       if (!this.#light(nowMs)) return;
@@ -355,7 +383,10 @@ class LampDriver implements Driver {
     this.#arm(nowMs);
   }
 
-  /** No sequence wants anything any more, and the road is clear. */
+  /**
+   * Stops the driver or falls back to flashing. Called when all sequences have finished and the
+   * junction is clear.
+   */
   #rest(nowMs: number): void {
     if (this.#mode === 'ending') {
       this.#finish();
@@ -365,14 +396,20 @@ class LampDriver implements Driver {
     }
   }
 
-  /** Shows what people ordered, or flashes as described. */
+  /**
+   * Shows the operator override if there is one, otherwise the intersection's configured fail-safe
+   * flash.
+   */
   #flash(nowMs: number): void {
     if (this.#ordered) this.#heads.obey(nowMs, this.#ordered.lamps);
     else this.#heads.flash(nowMs, 'described');
     this.#light(nowMs);
   }
 
-  /** Shows the state of the heads unless the judge finds it unsafe. False when it has latched. */
+  /**
+   * Outputs the state of the signal heads unless the safety checker rejects it. Returns false if
+   * the driver is latched.
+   */
   #light(nowMs: number): boolean {
     const lamps = this.lamps();
     if (this.#mode === 'latched') {
@@ -382,13 +419,16 @@ class LampDriver implements Driver {
     const { id } = this.intersection;
     this.#judge.see({ t: nowMs, intersection: id, lamps, byOrder: this.#isByOrder() });
     const [unsafe] = this.#judge.verdict().unsafe;
-    if (unsafe) this.#latchTo(`about to show ${unsafe.message}`, nowMs);
+    if (unsafe) this.#latchTo(`blocked an unsafe lamp change: ${unsafe.message}`, nowMs);
     else this.#switch(lamps, nowMs);
-    // Showing lamps may reveal a fault, which latches.
+    // Switching the lamps may reveal a hardware fault, which latches the driver.
     return !this.#isLatched();
   }
 
-  /** Switches the lamps, and counts what they show from when that was done. */
+  /**
+   * Switches the lamps and records when switching completed, so that durations are measured from
+   * that time.
+   */
   #switch(lamps: Lamps, nowMs: number): void {
     this.#show(lamps, nowMs, this.#isByOrder());
     this.#heads.lit(nowMs, readClock(this.#clock));
@@ -403,16 +443,16 @@ class LampDriver implements Driver {
   }
 
   get #remedy(): string {
-    return `once it is mended: greenwave clear ${this.intersection.id}`;
+    return `after the repair, run: greenwave clear ${this.intersection.id}`;
   }
 
   #isOut(nowMs: number): boolean {
     return [...this.#timelines.values()].every((timeline) => isOver(timeline, nowMs));
   }
 
-  /** Rejects all earlier commands: ends every green, then starts up again. */
+  /** Discards all earlier commands, ends every green and repeats the start-up red. */
   #drop(why: string, nowMs: number): void {
-    this.#report(`${why}; dropped every sequence`);
+    this.#report(`${why}; discarded all sequences`);
     this.#alarm.clear();
     if (isShared(this.intersection) && this.#mode !== 'ended' && !this.#isLatched()) {
       this.#giveWay(nowMs);
@@ -426,9 +466,9 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Flashes red at once. During the suspension the right of way may have expired, and another
-   * driver, which this one cannot see, may have lit a conflicting green. There is no time for
-   * amber, and amber would claim the road.
+   * Switches to flashing red immediately. The right of way may have expired during the suspension,
+   * and another driver, whose state is unknown here, may have lit a conflicting green. There is no
+   * time for amber, which would also still let traffic enter.
    */
   #giveWay(nowMs: number): void {
     this.#timelines.clear();
@@ -447,7 +487,7 @@ class LampDriver implements Driver {
     this.#missed = new Set(missed);
   }
 
-  /** Steady red out of flashing. */
+  /** Switches from flashing to the steady start-up red. */
   #startUp(nowMs: number): void {
     this.#mode = 'steady';
     this.#heads.unflash(nowMs);
@@ -467,7 +507,7 @@ class LampDriver implements Driver {
     const trouble = this.#latch.write(reason);
     this.#report(`latched to flashing: ${reason}; ${this.#remedy}`);
     void whenThere(trouble, (why) => {
-      if (why !== undefined) this.#report(`the latch is not durable: ${why}`);
+      if (why !== undefined) this.#report(`the latch could not be persisted: ${why}`);
     });
     if (wasEnding) this.#ended();
   }

@@ -1,8 +1,9 @@
 /**
- * Bulbs as files, like Linux's GPIO in sysfs: `FOLDER/INTERSECTION/GROUP/BULB/value` contains `1`
- * for on and `0` for off. Each `BULB` may be a link to a pin, such as `/sys/class/gpio/gpio17`, so
- * the links are the wiring. The real state is read from `BULB-sensed/value` where that exists (an
- * input at the lamp), otherwise from the same `value`.
+ * Controls bulbs through files, in the style of Linux sysfs GPIO:
+ * `FOLDER/INTERSECTION/GROUP/BULB/value` contains `1` for on and `0` for off. Each `BULB` may be a
+ * symbolic link to a pin, such as `/sys/class/gpio/gpio17`, so the links define the wiring. The
+ * actual state is read from `BULB-sensed/value` (a feedback input at the lamp) if that file exists,
+ * and otherwise from the same `value` file.
  */
 import {
   closeSync,
@@ -27,8 +28,15 @@ interface Wire {
 }
 
 /**
- * Creates the files if the intersection has no folder yet. Throws `CabinetError` if its folder
- * lacks a bulb, because a bulb without a wire would be taken for lit.
+ * Creates a `Hardware` that switches bulbs by writing `1` or `0` to
+ * `FOLDER/INTERSECTION/GROUP/BULB/value`. If the intersection has no directory yet, the files are
+ * created.
+ *
+ * @param folder - The root directory of the bulb files.
+ * @param intersection - The intersection whose bulbs to control.
+ * @returns Hardware backed by the bulb files.
+ * @throws {@link CabinetError} if the intersection's directory exists but a bulb file is missing,
+ * because the driver would otherwise assume that an unwired bulb is lit.
  */
 export const fileHardware = (folder: string, intersection: Intersection): Hardware => {
   const wires = wiresOf(folder, intersection);
@@ -38,14 +46,14 @@ export const fileHardware = (folder: string, intersection: Intersection): Hardwa
   if (missing.length > 0) {
     const list = missing.map(({ value }) => `  ${value}`).join('\n');
     throw new CabinetError(
-      `bulbs of ${intersection.id} have no file; link each to its pin:\n${list}`,
+      `bulb files of ${intersection.id} are missing; link each bulb to its pin:\n${list}`,
     );
   }
   return throughFiles(intersection, wires);
 };
 
 const throughFiles = ({ groups }: Intersection, wires: readonly Wire[]): Hardware => {
-  /** The last state of each bulb. A failed switch is tried again the next time. */
+  /** The last state written to each bulb. A failed write is retried on the next call. */
   const switched = new Map<Wire, boolean>();
   return {
     files: wires.map(({ value }) => value),
@@ -89,17 +97,21 @@ const makeFiles = (wires: readonly Wire[]): void => {
     try {
       writeFileSync(value, '0\n', { flag: 'wx' });
     } catch (error) {
-      // Another driver has made the file meanwhile, and may have switched it on.
+      // Another driver created the file concurrently and may have switched the bulb on, so do not
+      // overwrite it.
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
   }
 };
 
-/** A file name without a slash that is neither `.` nor `..`. */
+/** Encodes an id as a safe file name: it contains no slash and is neither `.` nor `..`. */
 const nameOf = (id: string): string =>
   encodeURIComponent(id).replace(/^\.+$/, (dots) => `%${dots}`);
 
-/** Overwrites in place, so that nobody reads an empty file. Returns what went wrong. */
+/**
+ * Overwrites the value in place, so that readers never see an empty file. Returns an error message
+ * on failure.
+ */
 const write = (path: string, isOn: boolean): string | undefined => {
   try {
     const opened = openSync(path, 'r+');
@@ -117,6 +129,6 @@ const write = (path: string, isOn: boolean): string | undefined => {
 const read = (path: string): boolean => {
   const text = readFileSync(path, 'utf8').trim();
   if (text !== '0' && text !== '1')
-    throw new Error(`${path} says "${text.slice(0, 20)}", not 0 or 1`);
+    throw new Error(`${path} contains "${text.slice(0, 20)}", expected 0 or 1`);
   return text === '1';
 };

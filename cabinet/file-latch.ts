@@ -1,15 +1,19 @@
 /**
- * Keeps a latch in a file, so that it survives power cuts and restarts of the driver. An operator
- * who has inspected the lamps clears it with `greenwave clear`, whether or not a driver runs.
+ * Persists a latch in a file, so that it survives power cuts and driver restarts. After inspecting
+ * the lamps, an operator clears the latch with `greenwave clear`, whether or not a driver is
+ * running.
  */
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-/** The file that holds the latch of `intersection`. */
+/** Returns the path of an intersection's latch file. */
 export const latchFile = (folder: string, intersection: string): string =>
   join(folder, `${encodeURIComponent(intersection)}.latch`);
 
-/** The stored reason; undefined when nothing is latched. A file that cannot be read counts as latched. */
+/**
+ * Reads the stored cause of the latch, or undefined if there is no latch. An unreadable file counts
+ * as latched.
+ */
 export const readLatch = async (file: string): Promise<string | undefined> => {
   try {
     return (await readFile(file, 'utf8')).trim();
@@ -19,22 +23,28 @@ export const readLatch = async (file: string): Promise<string | undefined> => {
   }
 };
 
-/** Stores the reason; undefined clears it. Rejects when that is not durable. */
+/**
+ * Stores the cause of the latch, or clears the latch if `reason` is undefined. Rejects if the
+ * change cannot be persisted.
+ */
 export const writeLatch = (file: string, reason: string | undefined): Promise<void> =>
   reason === undefined ? remove(file) : replace(file, `${reason}\n`);
 
-/** After a power cut the file is either still there or gone for good. */
+/** Deletes the file and syncs its directory, so that the file cannot reappear after a power cut. */
 const remove = async (file: string): Promise<void> => {
   await rm(file, { force: true });
   try {
     await sync(dirname(file));
   } catch (error) {
-    // Without a folder there was no file to remove.
+    // If the directory does not exist, there was no file to remove.
     if (codeOf(error) !== 'ENOENT') throw error;
   }
 };
 
-/** After a power cut the file has either the old text or the new one, never a part. */
+/**
+ * Replaces the file atomically: after a power cut it contains either the old text or the new text,
+ * never a partial write.
+ */
 const replace = async (file: string, text: string): Promise<void> => {
   await makeFolder(dirname(file));
   const draft = await open(`${file}.draft`, 'w');
@@ -58,8 +68,8 @@ const sync = async (folder: string): Promise<void> => {
 };
 
 /**
- * Makes a folder and those above it. Node's own recursion never ends where a file system has no
- * room for folders, such as /proc.
+ * Creates a directory and its parents. Node's recursive `mkdir` is avoided because it loops forever
+ * on file systems that do not allow new directories, such as /proc.
  */
 export const makeFolder = async (folder: string, mode?: number): Promise<void> => {
   const make = () =>

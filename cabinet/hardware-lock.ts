@@ -1,13 +1,14 @@
 /**
- * Locks the files that stand for the bulbs of an intersection, so that two drivers never switch the
- * same bulbs. The socket of a driver does not guard them, because its path depends on the user and
- * on TMPDIR. A lock belongs to the file itself, by whatever path, link or mount it is reached, and
- * the kernel releases it when its holder dies, however it dies. (In sysfs each network namespace
- * has files of its own: containers have to mount the `/sys` of their host.)
+ * Locks the bulb files of an intersection, so that two drivers never switch the same bulbs. The
+ * driver's socket cannot guarantee this, because its path depends on the user and on TMPDIR. A lock
+ * applies to the file itself, regardless of the path, link or mount used to reach it, and the
+ * kernel releases the lock when its holder exits for any reason. (In sysfs, each network namespace
+ * has its own files, so containers must mount the host's `/sys`.)
  *
- * Node.js has no `flock`. But such a lock belongs to the open file, which a child process can
- * share: the program `flock` locks it and ends, and the lock stays as long as this process has the
- * file open. Node.js opens files so that no later child process inherits them.
+ * Node.js has no `flock` API. However, the lock belongs to the open file description, which a child
+ * process can share: the `flock` utility takes the lock and exits, and the lock remains as long as
+ * this process keeps the file open. Node.js opens files with close-on-exec, so later child
+ * processes do not inherit them.
  */
 import { spawn } from 'node:child_process';
 import { close, constants, open } from 'node:fs';
@@ -18,18 +19,21 @@ import { promisify } from 'node:util';
 import { CabinetError, takenError } from './address.ts';
 import { lockHolder } from './lock-holder.ts';
 
-/** How long locking may take before the driver starts without. In milliseconds. */
+/** Timeout for acquiring the locks. After this time the driver starts without them. */
 const LOCK_MS_MAX = 10_000;
 /**
- * Locks the open files that are named by their numbers. Prints the number of the first that cannot
- * be locked, and the exit code.
+ * Shell script that locks the file descriptors given as arguments. On failure, it prints the
+ * descriptor and the exit code of `flock`.
  */
 const LOCK_ALL = 'for fd do flock -n "$fd" || { echo "$fd $?"; exit; }; done';
-/** The number of the first file that a child process gets after its standard streams. */
+/** The first file descriptor of a child process after its standard streams. */
 const FIRST_SHARED = 3;
-/** The flag of `open` that locks, on systems that have it (`fcntl.h` of macOS and the BSDs). */
+/**
+ * The `open` flag that takes an exclusive lock (`fcntl.h` on macOS and the BSDs), or 0 on other
+ * platforms.
+ */
 const O_EXLOCK = ['darwin', 'freebsd', 'openbsd', 'netbsd'].includes(process.platform) ? 0x20 : 0;
-/** Opening must neither wait for a device nor take it as a terminal. */
+/** Opening a device file must not block or make the device the controlling terminal. */
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY | O_EXLOCK;
 
 const openFile = promisify(open);
@@ -40,18 +44,18 @@ interface LockedFile {
 }
 
 export interface HardwareLock {
-  /** Lets others lock the files. */
+  /** Releases the locks. */
   release(): void;
 }
 
 export interface LockOptions {
-  /** What the files switch, for messages. */
+  /** The intersections that the files belong to, for use in messages. */
   readonly served: string;
-  /** Receives why the files could not be locked; the driver runs all the same. */
+  /** Called with a warning if the files cannot be locked. The driver still runs. */
   readonly report: (message: string) => void;
 }
 
-/** Throws a `CabinetError` when another process has locked one of the files. */
+/** Locks the bulb files. Throws a `CabinetError` if one of them is already locked. */
 export const lockHardware = async (
   paths: readonly string[],
   { served, report }: LockOptions,
@@ -61,11 +65,13 @@ export const lockHardware = async (
     for (const { fd } of files.splice(0)) close(fd);
   };
   const unlocked = (why: string) => {
-    report(`a second lamp driver of ${served} would not be noticed: ${why}`);
+    report(
+      `cannot lock the bulb files of ${served}, so a second lamp driver would not be detected: ${why}`,
+    );
   };
   try {
     const taken = await openAll(paths, files);
-    const found = taken === undefined && O_EXLOCK === 0 ? await flock(files) : { taken };
+    const found: Locking = taken === undefined && O_EXLOCK === 0 ? await flock(files) : { taken };
     if (found.taken !== undefined) throw await takenBy(found.taken, served);
     if (found.trouble !== undefined) unlocked(found.trouble);
   } catch (error) {
@@ -80,11 +86,14 @@ const takenBy = async (path: string, served: string): Promise<CabinetError> => {
   const pid = await lockHolder(path);
   if (pid !== process.pid) return takenError(served, path, pid);
   return new CabinetError(
-    `${path} of ${served} is switched for another intersection too; link each bulb to a pin of its own`,
+    `${path} of ${served} is also used by another intersection; link each bulb to its own pin`,
   );
 };
 
-/** Opens each file once. Returns the path of one that is locked, where opening locks. */
+/**
+ * Opens each distinct file once. On platforms where `open` takes the lock, returns the path of the
+ * first file that is already locked.
+ */
 const openAll = async (
   paths: readonly string[],
   files: LockedFile[],
@@ -106,13 +115,13 @@ const openAll = async (
 };
 
 interface Locking {
-  /** The path of a file that another process has locked. */
+  /** The path of a file that is already locked by another process. */
   readonly taken?: string | undefined;
-  /** Why the files cannot be locked. */
+  /** The reason why locking failed. */
   readonly trouble?: string;
 }
 
-/** Locks open files by the program `flock`, of util-linux or busybox. */
+/** Locks open files with the `flock` utility from util-linux or BusyBox. */
 const flock = async (files: readonly LockedFile[]): Promise<Locking> => {
   if (files.length === 0) return {};
   const numbers = files.map((_, k) => `${FIRST_SHARED + k}`);
@@ -125,7 +134,7 @@ const flock = async (files: readonly LockedFile[]): Promise<Locking> => {
   const output = Promise.all([child.stdout, child.stderr].map((out) => (out ? text(out) : '')));
   try {
     const said = await Promise.race([output, failed, limit]);
-    if (!said) return { trouble: `flock did not answer within ${LOCK_MS_MAX} ms` };
+    if (!said) return { trouble: `flock timed out after ${LOCK_MS_MAX} ms` };
     return resultOf(said[0] ?? '', (said[1] ?? '').trim(), files);
   } finally {
     late.abort();
@@ -137,8 +146,8 @@ const resultOf = (result: string, complaint: string, files: readonly LockedFile[
   if (result === '') return complaint === '' ? {} : { trouble: complaint };
   const [number, code] = result.trim().split(' ');
   const { path = '' } = files[Number(number) - FIRST_SHARED] ?? {};
-  // For a lock that is taken, flock ends with 1 and says nothing.
+  // If the lock is already held, flock exits with code 1 and prints nothing.
   if (code === '1' && complaint === '') return { taken: path };
-  if (code === '127') return { trouble: 'there is no program flock; install util-linux' };
-  return { trouble: `${path}: ${complaint || `flock ended with ${code}`}` };
+  if (code === '127') return { trouble: 'the flock command was not found; install util-linux' };
+  return { trouble: `${path}: ${complaint || `flock exited with code ${code}`}` };
 };

@@ -1,28 +1,45 @@
 /**
- * The port to the bulbs: it switches them and reads back which of them really shine. Here it is
- * implemented in memory, by lamps that always follow. What was written is never taken for what
- * shines.
+ * The hardware interface for bulbs, and an in-memory implementation that never fails. The interface
+ * switches bulbs and reads back which ones are actually lit. The driver never assumes that a bulb
+ * is lit just because it was switched on.
  */
 import type { Intersection } from '../protocol/district/district.ts';
 import { type Bulbs, switchesFor } from './bulbs.ts';
 
-/** The bulbs of one intersection. */
+/**
+ * The bulbs of one intersection. Implement this interface to connect your own hardware, and verify
+ * it with `checkHardware`.
+ */
 export interface Hardware {
   /**
-   * Switches all bulbs, in the order of `switchesFor`. Throws when a switch fails; by then every
-   * bulb that ends something has been tried, and none was lit that lets traffic go.
+   * Switches all bulbs, in the order returned by `switchesFor`.
+   *
+   * @param requested - The bulbs to light, keyed by signal group id.
+   * @throws If a switch operation fails. Before throwing, the implementation must attempt every
+   * operation that stops traffic, and must not light any further bulb that releases traffic.
    */
   light(wanted: Bulbs): void;
-  /** The bulbs that really shine. Throws when that cannot be read. */
+  /**
+   * Reads back the state of the bulbs.
+   *
+   * @returns The bulbs that are actually lit.
+   * @throws If the state cannot be read.
+   */
   sense(): Bulbs;
   /**
-   * Existing files that stand for the bulbs, such as the device of a relay board. A running driver
-   * keeps them open and locked, so that no second driver on this host switches the same bulbs.
+   * Paths of existing files that represent the bulbs, such as the device file of a relay board. A
+   * running driver keeps them open and locked, so that no second driver on this host can switch the
+   * same bulbs.
    */
   readonly files?: readonly string[];
 }
 
-/** Bulbs in memory. */
+/**
+ * Creates an in-memory `Hardware` whose bulbs always follow their commands.
+ *
+ * @param intersection - The intersection whose bulbs to simulate.
+ * @returns Hardware that reads back the bulbs that were last switched on.
+ */
 export const memoryHardware = ({ groups }: Intersection): Hardware => {
   let shining: Bulbs = {};
   return {

@@ -1,7 +1,8 @@
 /**
- * The signal heads of one intersection: what each group really shows, since when, and which change
- * is allowed now. A green ends at once; a new one waits until the conflict table and all clearances
- * allow it, measured on the lamps as they changed, not as they were planned.
+ * The signal heads of one intersection: the actual lamp state of each signal group, when it began,
+ * and which transitions are currently allowed. A green ends without waiting for other groups. A new
+ * green waits until the conflict table and all clearance intervals allow it, measured from the
+ * actual lamp changes rather than the planned ones.
  */
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
@@ -31,20 +32,22 @@ import {
   type Wanted,
 } from './timeline.ts';
 
-/** What people can order instead of signals. */
+/** The display that an operator override can select instead of normal signalling. */
 export type Ordered = 'amber' | 'dark' | 'red';
 
-/** What the sequences want of a group. */
+/** Returns the state that the accepted sequences specify for a signal group. */
 export type Want = (group: string) => Wanted;
 
 interface Head {
   readonly group: Group;
   shown: Shown;
-  /** When a green may end that was to end before; see `leastEndMs`. */
+  /**
+   * The time until which a green is held past its scheduled end; see `computeEarliestGreenEndMs`.
+   */
   heldUntilMs?: number;
   /**
-   * Since when the group would be green by its sequence, if it had not been interrupted because it
-   * lost its protection.
+   * The scheduled start of a green that was interrupted because it lost its protection. Undefined
+   * if no green is interrupted.
    */
   cutGreenMs?: number | undefined;
 }
@@ -63,8 +66,8 @@ export class Heads {
   readonly table: Table;
   readonly #heads: ReadonlyMap<string, Head>;
   /**
-   * What fail-safe flashes: as described, or red where that would conflict or several nodes command
-   * groups.
+   * The fail-safe flash pattern: as configured, or all red if the configured pattern has a conflict
+   * or several nodes command the signal groups.
    */
   readonly #flash: Lamps;
   readonly #ordered: Record<Ordered, Lamps>;
@@ -91,7 +94,7 @@ export class Heads {
     return Object.fromEntries([...this.#heads].map(([id, { shown }]) => [id, shown.lamp]));
   }
 
-  /** How late greens may begin now. */
+  /** Returns the current time together with the current tolerance for late green starts. */
   present(nowMs: number): Present {
     return { nowMs, lateMsMax: this.#lateMsMax };
   }
@@ -100,7 +103,10 @@ export class Heads {
     return this.#isShared ? START_LATE_MS_MAX : START_LATE_ALONE_MS_MAX;
   }
 
-  /** What each group shows and will show if `commanded` replaces what was `accepted`. */
+  /**
+   * Returns the current state and future timeline of each signal group, assuming that `commanded`
+   * replaces the `accepted` timelines.
+   */
   courses(commanded: Timelines, accepted: ReadonlyMap<string, Timeline>, nowMs: number): Course[] {
     return [...this.#heads].map(([id, { group, shown: real, cutGreenMs }]) => {
       const isCommanded = Object.hasOwn(commanded, id);
@@ -110,7 +116,7 @@ export class Heads {
     });
   }
 
-  /** Two of `lamps` that conflict, as text. */
+  /** Describes the first conflicting pair in `lamps`, or returns undefined if there is none. */
   clash(lamps: Lamps): string | undefined {
     const claimants = Object.entries(lamps).map(([group, lamp]) => {
       const shown = this.#heads.get(group)?.shown;
@@ -121,7 +127,7 @@ export class Heads {
       .join(' with ');
   }
 
-  /** Timelines that end every green as soon as its minimum is over. */
+  /** Returns timelines that end every green as soon as its minimum green has elapsed. */
   endGreens(): Map<string, Timeline> {
     const lit = [...this.#heads.values()].filter(({ shown }) => isGreen(shown.lamp));
     return new Map(
@@ -132,7 +138,10 @@ export class Heads {
     );
   }
 
-  /** Makes each change that is allowed now, at most one a group. Returns whether there was one. */
+  /**
+   * Applies the transitions that are allowed now, at most one per signal group. Returns true if any
+   * lamp changed.
+   */
   pass(nowMs: number, want: Want, greenFromMs: number): boolean {
     const before = [...this.#heads.values()].map((head) => ({ head, shown: head.shown }));
     for (const { head } of before) this.#end(head, want, nowMs);
@@ -145,7 +154,10 @@ export class Heads {
     return before.some(({ head, shown }) => head.shown !== shown);
   }
 
-  /** Greens are on time again when one has begun so and none is waiting. */
+  /**
+   * Restores the default tolerance for late starts once a green has started on time and no other
+   * green is waiting.
+   */
   #catchUp(nowMs: number, want: Want): void {
     const heads = [...this.#heads.values()];
     const isWaiting = ({ group, shown }: Head) =>
@@ -156,9 +168,8 @@ export class Heads {
   }
 
   /**
-   * The lamps that changed at `nowMs` have been lit since `litMs`, which was read after the bulbs
-   * were switched. Whatever protects people is measured from then, not from when the change was
-   * decided.
+   * Records that the lamps changed at `nowMs` were physically switched by `litMs`. Safety intervals
+   * are measured from `litMs`, not from the time at which the change was decided.
    */
   lit(nowMs: number, litMs: number): void {
     for (const head of this.#heads.values()) {
@@ -169,7 +180,10 @@ export class Heads {
     }
   }
 
-  /** Groups at red whose wanted green is too late to reach its minimum. */
+  /**
+   * Returns the red signal groups whose scheduled green has too little time left for the minimum
+   * green.
+   */
   missed(nowMs: number, want: Want): string[] {
     return [...this.#heads.values()]
       .filter(({ group, shown }) => {
@@ -181,14 +195,14 @@ export class Heads {
       .map(({ group }) => group.id);
   }
 
-  /** Whether everything is red and every clearance is over. */
+  /** Returns true if all signal groups are red and all red clearance intervals have elapsed. */
   isSettled(nowMs: number): boolean {
     return [...this.#heads.values()].every(
       (head) => head.shown.lamp === 'red' && nowMs >= clearMs(head),
     );
   }
 
-  /** When the next clearance, amber or held green ends. */
+  /** Returns the next time at which a clearance interval, an amber or a held green ends. */
   nextMs(nowMs: number): number | undefined {
     const instants = [...this.#heads.values()].flatMap((head) => [
       head.shown.lamp === 'amber' ? amberEndMs(head) : clearMs(head),
@@ -200,7 +214,10 @@ export class Heads {
     return coming.length > 0 ? Math.min(...coming) : undefined;
   }
 
-  /** Makes all groups flash together: as described, or red where the lamps cannot be trusted. */
+  /**
+   * Switches all signal groups to flashing: the configured pattern (`described`), or all red if the
+   * lamps are unreliable.
+   */
   flash(nowMs: number, how: 'described' | 'red'): void {
     for (const head of this.#heads.values()) {
       const described = this.#flash[head.group.id] ?? 'flashingRed';
@@ -209,7 +226,7 @@ export class Heads {
     }
   }
 
-  /** Makes all groups show what people ordered. */
+  /** Switches all signal groups to the display that an operator override selects. */
   obey(nowMs: number, ordered: Ordered): void {
     for (const head of this.#heads.values()) {
       const lamp = this.#ordered[ordered][head.group.id] ?? 'flashingRed';
@@ -218,7 +235,7 @@ export class Heads {
     }
   }
 
-  /** Makes all groups show steady red after flashing. */
+  /** Switches all signal groups from flashing to steady red. */
   unflash(nowMs: number): void {
     for (const head of this.#heads.values()) head.shown = red(nowMs, head.shown);
   }
@@ -236,7 +253,7 @@ export class Heads {
       if (nowMs < head.heldUntilMs) return;
       if (isCut) this.#cut(head);
       const amber = claimOf('amber', claimAt(head.shown, nowMs));
-      // An amber that was not planned is due now.
+      // An unscheduled amber uses the current time as its scheduled start.
       const amberDueMs = wanted.lamp === 'amber' ? due : nowMs;
       head.shown = {
         ...head.shown,
@@ -263,7 +280,10 @@ export class Heads {
     return meetsStart(this.table, { group: group.id, wanted: want(group.id) }, others);
   }
 
-  /** Interrupts a green that goes on by its sequence. Whatever follows may be late by that. */
+  /**
+   * Interrupts a green that the sequence would continue. Subsequent greens may start late by the
+   * length of the interruption.
+   */
   #cut(head: Head): void {
     head.cutGreenMs = head.shown.greenSinceMs;
     const lateMs = leavingMs(head.group) + BACK_RED_MS;
@@ -307,29 +327,33 @@ export class Heads {
   }
 }
 
-/** What a group claims now, for itself and for those whom it has let in. */
+/**
+ * Returns the effective claim of a signal group, which stays protected while vehicles from its
+ * protected green may still be in the junction.
+ */
 const claimAt = ({ claim, insideUntilMs = 0 }: Shown, nowMs: number): Claim =>
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
 
-/** When a green that was interrupted may go on. */
+/** Returns the earliest time at which an interrupted green may resume. */
 const backMs = (head: Head): number => Math.max(clearMs(head), head.shown.sinceMs + BACK_RED_MS);
 
 const isBeginning = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
 /**
- * When a green may end: after its minimum since it was really lit, which may be a little later than
- * its sequence says. At a shared intersection it ends on time, because its right of way does.
+ * Returns the earliest time at which a green may end: the minimum green after it was actually lit,
+ * which may be slightly later than scheduled. At a shared intersection a green ends on schedule
+ * instead, because its right of way expires then.
  */
 const leastEndMs = ({ group, shown }: Head, wanted: Wanted | undefined): number => {
   const { greenLitMs, greenSinceMs } = shown;
   const leastMs = greenLitMs + durationsOf(group).minGreenMs;
-  // A green that may be cut short, after a suspension, is not held for its whole minimum.
+  // A green that is cut short after a suspension is not held for its full minimum duration.
   return Math.min(leastMs, (wanted?.fromMs ?? leastMs) + greenLitMs - greenSinceMs);
 };
 
 const amberEndMs = ({ group, shown }: Head): number => shown.sinceMs + durationsOf(group).amberMs;
 
-/** When the traffic that a group at red had let go has left the junction. */
+/** Returns the time at which the red clearance of a red signal group ends. */
 const clearMs = ({ group, shown }: Head): number =>
   shown.sinceMs + (shown.ended === 'none' ? 0 : durationsOf(group).redClearanceMs);
 
@@ -344,8 +368,9 @@ const flashOf = ({ groups, nodes }: Intersection, table: Table): Lamps => {
 };
 
 /**
- * Yellow flash by order. A country that forbids amber across amber describes what flashes; in the
- * others all vehicles see amber.
+ * Returns the lamp states for an operator override to flashing amber. Uses the configured flash
+ * pattern if there is one, for countries that forbid flashing amber on conflicting approaches.
+ * Otherwise all vehicle signals flash amber and pedestrian signals are dark.
  */
 const orderedFlashOf = ({ groups }: Intersection): Lamps => {
   const isDescribed = groups.some(({ flash }) => flash !== undefined);

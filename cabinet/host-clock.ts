@@ -1,10 +1,10 @@
 /**
- * The host's clocks. Instants are on the monotonic clock that all processes of the host share, so
- * they stay valid when a driver restarts.
+ * The host's clocks. The lamp driver uses the monotonic clock that all processes on the host share,
+ * so timestamps remain valid when a driver restarts.
  */
 import type { DriverClock } from './alarm.ts';
 
-/** Monotonic, in milliseconds since the host started. */
+/** The host's monotonic clock, in milliseconds since boot. */
 export const hostClock: DriverClock = {
   now: () => Number(process.hrtime.bigint()) / 1e6,
   setTimeout: (fire, ms) => setTimeout(fire, ms),
@@ -14,7 +14,7 @@ export const hostClock: DriverClock = {
 };
 
 /**
- * Milliseconds since the Unix epoch, counted from the start of the process: it never goes back but
- * may drift.
+ * Returns milliseconds since the Unix epoch, computed as the process start time plus the monotonic
+ * time elapsed. The value never decreases, but may drift from the wall clock.
  */
 export const hostStamp = (): number => Math.round(performance.timeOrigin + performance.now());

@@ -1,7 +1,8 @@
 /**
- * The inputs of one cabinet: preemption by contact (rail, fire station) and pedestrian push
- * buttons. They need no district: the driver reports them to the nodes that serve the intersection,
- * and again when a node connects. An input can have an end, in case whoever set it forgets it.
+ * The inputs of one cabinet: preemption contacts (railway, fire station) and pedestrian push
+ * buttons. They work without the rest of the district: the driver reports them directly to the
+ * nodes that serve the intersection, and repeats active preemptions when a node connects. An input
+ * can have an expiry time, in case it is never cleared.
  */
 
 import type { LampsInput } from '../protocol/cabinet/lamp-driver-lines.ts';
@@ -13,25 +14,25 @@ type Told = Omit<LampsInput, 'forMs'>;
 export interface InputsOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
-  /** Reports an input to every connected node. */
+  /** Sends an input change to every connected node. */
   readonly tell: (input: Told) => void;
 }
 
 export class Inputs {
   readonly #options: InputsOptions;
-  /** Preemptions that are set, with the timers that end them. */
+  /** The expiry timers of the active preemptions, keyed by signal group id. */
   readonly #standing = new Map<string, unknown>();
 
   constructor(options: InputsOptions) {
     this.#options = options;
   }
 
-  /** Sets or clears an input. Returns why it cannot be done. */
+  /** Sets or clears an input. Returns an error message if the signal group is unknown. */
   set({ input, group, active, forMs }: LampsInput): string | undefined {
     const { intersection, clock, tell } = this.#options;
     const groups = intersection.groups.map(({ id }) => id);
     if (!groups.includes(group)) {
-      return `no group ${group} at ${intersection.id}; it has ${groups.join(', ')}`;
+      return `unknown signal group ${group} at ${intersection.id}; valid groups: ${groups.join(', ')}`;
     }
     const told = { type: 'lamps.input' as const, intersection: intersection.id, input, group };
     if (input === 'preempt') {
@@ -47,8 +48,8 @@ export class Inputs {
   }
 
   /**
-   * The inputs to report to a node that has just connected. Pedestrians who called earlier press
-   * again.
+   * Returns the active preemptions, for a node that has just connected. Earlier pedestrian calls
+   * are not replayed, so pedestrians have to press the button again.
    */
   standing(): Told[] {
     const { intersection } = this.#options;

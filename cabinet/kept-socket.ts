@@ -1,10 +1,10 @@
 /**
- * Keeps a server reachable at its Unix socket. Cleaners of `/tmp` remove sockets as well. The server
- * is not told: its connections stay, but nobody can connect any more. So it looks for its socket now
- * and then, and makes it anew.
+ * Keeps a server reachable at its Unix socket. Tools that clean `/tmp` also delete sockets, and the
+ * server is not notified: existing connections survive, but no new client can connect. This module
+ * therefore polls for the socket file and recreates it if it is missing.
  *
- * While lamps are driven, all file operations are asynchronous, because a lamp driver must not wait
- * for a disk.
+ * All file operations are asynchronous while lamps are being driven, because a lamp driver must
+ * never block on disk I/O.
  */
 import { once } from 'node:events';
 import { type BigIntStats, lstatSync } from 'node:fs';
@@ -15,34 +15,37 @@ import { lineOf, readLineFromDriver } from '../protocol/cabinet/lamp-driver-line
 import { CabinetError, type Door, isAnswered, takenError } from './address.ts';
 import { hearLines } from './lines.ts';
 
-/** How often the server looks for its socket by default. In milliseconds. */
+/** Default interval between checks that the socket file still exists. */
 const LOOK_MS = 2_000;
-/** How long a process may take to say who it is. In milliseconds. */
+/** Timeout for a driver's reply to a `lamps.process` query. */
 const ANSWER_MS_MAX = 1_000;
-/** How often a starting driver asks whether the former one has ended, and for how long. */
+/** Poll interval and timeout with which a starting driver waits for the previous driver to exit. */
 const ENDING_LOOK_MS = 250;
 const ENDING_MS_MAX = 60_000;
 
 export interface KeptSocketOptions {
   readonly server: Server;
   readonly door: Door;
-  /** What is served there, for messages. */
+  /** The name of what the server provides, such as intersection ids, for use in messages. */
   readonly served: string;
-  /** Receives what an operator should know. */
+  /** Called with warnings for the operator. */
   readonly report: (message: string) => void;
-  /** How often the server looks for its socket. In milliseconds. */
+  /** Interval between checks that the socket file still exists, in milliseconds. */
   readonly lookMs?: number;
 }
 
 /**
- * Listens for connections from this host. `open` throws a `CabinetError` when another process
- * listens there.
+ * Listens for local connections and recreates its socket file if it is deleted. `open` throws a
+ * `CabinetError` if another process is listening at the address.
  */
 export class KeptSocket {
   readonly #options: KeptSocketOptions;
-  /** The socket that this server has made, soon after that. `gone` if it was removed at once. */
+  /**
+   * The stats of the socket file that this server created, read shortly after creation. `gone` if
+   * the file had already been deleted by then.
+   */
   #own: BigIntStats | 'gone' | undefined;
-  /** The last reported trouble, so that one that lasts is reported once. */
+  /** The last reported error, so that a persistent error is reported only once. */
   #told: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -50,7 +53,7 @@ export class KeptSocket {
   static async open(options: KeptSocketOptions): Promise<KeptSocket> {
     const { door, server, served } = options;
     const kept = new KeptSocket(options);
-    // Errors of single connections must not end the process.
+    // An error on a single connection must not crash the process.
     server.on('error', () => {});
     if ('path' in door) {
       await removeStaleSocket(door.path, served);
@@ -58,7 +61,7 @@ export class KeptSocket {
       kept.#arm();
     } else {
       if (!/^(127(\.\d+){3}|::1|localhost)$/.test(door.host)) {
-        throw new CabinetError(`${door.host}: lamps are driven on loopback only`);
+        throw new CabinetError(`${door.host}: a lamp driver can only listen on a loopback address`);
       }
       await kept.#listen();
     }
@@ -69,14 +72,15 @@ export class KeptSocket {
     this.#options = options;
   }
 
-  /** Stops listening at once. Resolves when all connections have ended. */
+  /** Stops listening immediately. Resolves when all connections have closed. */
   close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     const { server, door } = this.#options;
     const found = 'path' in door && lstatSync(door.path, { bigint: true, throwIfNoEntry: false });
     if (found && !this.#isOwn(found)) {
-      // Closing a server removes whatever is at its path, here the socket of another one.
+      // Do not close the server: that would unlink the path, which now belongs to another server's
+      // socket.
       server.unref();
       return Promise.resolve();
     }
@@ -96,7 +100,8 @@ export class KeptSocket {
       if (code !== 'EADDRINUSE') throw new CabinetError(message);
       throw takenError(served, 'path' in door ? door.path : `port ${door.port}`, undefined);
     }
-    // Not awaited: the caller has to be ready for the first client before another event.
+    // Not awaited, so that the caller can finish its setup before the first connection event is
+    // handled.
     void this.#find().then((found) => {
       this.#own = found ?? 'gone';
     });
@@ -113,7 +118,7 @@ export class KeptSocket {
       if (!this.#isClosed && !(found && this.#isOwn(found))) await this.#listenAgain();
       this.#told = undefined;
     } catch (error) {
-      this.#tell(`nobody can connect here any more: ${(error as Error).message}`);
+      this.#tell(`the socket no longer accepts connections: ${(error as Error).message}`);
     }
     this.#arm();
   }
@@ -124,10 +129,12 @@ export class KeptSocket {
     await makeFolder(dirname(door.path));
     await removeStaleSocket(door.path, served);
     if (this.#isClosed) return;
-    // This ends listening only. Connections stay.
+    // This only stops listening. Existing connections stay open.
     server.close();
     await this.#listen();
-    report(`the socket ${door.path} was removed, and is made anew; do not clean that folder`);
+    report(
+      `the socket ${door.path} was deleted and has been recreated; exclude its directory from cleanup`,
+    );
   }
 
   #tell(message: string): void {
@@ -147,7 +154,10 @@ export class KeptSocket {
   }
 }
 
-/** A folder that was cleaned away may be made by a stranger, who could then replace the socket. */
+/**
+ * Recreates the socket directory and verifies its owner. Another user could have created the
+ * deleted directory and could then replace the socket.
+ */
 const makeFolder = async (folder: string): Promise<void> => {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const { uid } = await lstat(folder);
@@ -156,13 +166,17 @@ const makeFolder = async (folder: string): Promise<void> => {
   }
 };
 
-/** Removes the socket that a dead process left at `path`. Throws when that process is alive. */
+/**
+ * Removes a stale socket that a dead process left at `path`. Throws if a process is still listening
+ * on it.
+ */
 const removeStaleSocket = async (path: string, served: string): Promise<void> => {
   const found = await lstat(path).catch(() => undefined);
   if (!found) return;
-  if (!found.isSocket()) throw new CabinetError(`${path} is there and is no socket`);
+  if (!found.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
   if (await isAnswered(path)) throw takenError(served, path, (await processAt(path))?.pid);
-  // Another driver may have replaced the socket meanwhile, so the moved socket is tried once more.
+  // Another driver may have replaced the socket since the check, so move it aside and probe it
+  // again before deleting it.
   const aside = `${path}.${process.pid}`;
   await rename(path, aside);
   if (await isAnswered(aside)) {
@@ -173,8 +187,8 @@ const removeStaleSocket = async (path: string, served: string): Promise<void> =>
 };
 
 /**
- * Waits while the lamp driver at `path` ends its greens. It was told to stop, or the node that had
- * started it is gone.
+ * Waits while the lamp driver at `path` shuts down and ends its greens. A driver shuts down when it
+ * is asked to stop, or after the node that started it has exited.
  */
 export const waitForEnding = async (
   path: string,
@@ -187,7 +201,9 @@ export const waitForEnding = async (
     const driver = await processAt(path);
     if (!driver?.isEnding) return;
     if (!hasReported) {
-      report(`waits for the former lamp driver of ${served} (process ${driver.pid}) to show red`);
+      report(
+        `waiting for the previous lamp driver of ${served} (process ${driver.pid}) to show red`,
+      );
     }
     hasReported = true;
     await new Promise((resolve) => setTimeout(resolve, ENDING_LOOK_MS));
@@ -199,7 +215,10 @@ interface DriverProcess {
   readonly isEnding: boolean;
 }
 
-/** The lamp driver at a Unix socket, if there is one that says who it is. */
+/**
+ * Queries the process id and shutdown state of the lamp driver at a Unix socket. Resolves to
+ * undefined if no driver replies.
+ */
 export const processAt = (path: string): Promise<DriverProcess | undefined> =>
   new Promise((resolve) => {
     const socket = connect({ path });

@@ -1,7 +1,7 @@
 /**
- * Shows lamps on the hardware, switches those that flash, and compares the shining bulbs with the
- * requested ones after each change and several times a second. It knows nothing of conflicts; it
- * only reports what it finds.
+ * Outputs lamp states to the hardware and toggles flashing lamps. It compares the lit bulbs with
+ * the requested bulbs after every change and several times per second. It only reports mismatches
+ * and does not check for conflicts.
  */
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
@@ -10,14 +10,14 @@ import type { DriverClock } from './alarm.ts';
 import { type Bulbs, bulbsFor, differenceOf, isFlashing, lampOf } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 
-/** How long a flashing lamp is on, and then off. */
+/** Duration of the on phase, and of the off phase, of a flashing lamp. */
 export const FLASH_HALF_MS = 500;
-/** Interval between checks of the bulbs; shorter after a check that found a difference. */
+/** Interval between bulb checks. A shorter interval is used after a mismatch. */
 export const LOOK_MS = 250;
 const LOOK_AGAIN_MS = 50;
 /**
- * How long a bulb may take to follow its switch. A longer difference is a fault. (Conflict monitors
- * of cabinets, NEMA TS 2 §4, wait at least as long, and 450 ms at most.)
+ * Maximum time for a bulb to follow its switch. A mismatch that lasts longer is a fault. (Cabinet
+ * conflict monitors wait at least this long and at most 450 ms; NEMA TS 2 §4.)
  */
 export const FAULT_MS = 200;
 
@@ -25,7 +25,10 @@ export interface LampOutputOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
   readonly hardware: Hardware;
-  /** The bulbs do not follow. `lamps`: what road users take them for, where it can be read. */
+  /**
+   * Called when the bulbs do not follow their commands. `lamps` contains the lamp states that road
+   * users perceive, if the bulbs can be read.
+   */
   readonly failed: (reason: string, lamps?: Lamps) => void;
 }
 
@@ -41,9 +44,9 @@ export class LampOutput {
   #lit: Bulbs = {};
   #flashFromMs = 0;
   #oddSinceMs: number | undefined;
-  /** The last fault, and when it was last seen. */
+  /** The most recent fault, and the time at which it was last observed. */
   #fault: Fault | undefined;
-  /** The last reported fault, so that a persisting one is reported once. */
+  /** The last reported fault, so that a persistent fault is reported only once. */
   #told: string | undefined;
   #isStarted = false;
   #timer: unknown;
@@ -52,20 +55,20 @@ export class LampOutput {
     this.#options = options;
   }
 
-  /** Shows these lamps from now on. A fault before `start` is reported by `start`. */
+  /** Outputs new lamp states. Faults are not reported until `start` is called. */
   show(lamps: Lamps, nowMs: number): void {
     if (!this.#isFlashing()) this.#flashFromMs = nowMs;
     this.#lamps = lamps;
     this.#play(nowMs);
   }
 
-  /** Begins to report faults. */
+  /** Enables fault reporting. */
   start(): void {
     this.#isStarted = true;
     this.#play(this.#options.clock.now());
   }
 
-  /** The present fault of the bulbs; for flashing lamps, of their last cycle. */
+  /** Returns the current bulb fault, including one observed during the last flash cycle. */
   fault(): string | undefined {
     const nowMs = this.#options.clock.now();
     this.#find(nowMs);
@@ -73,7 +76,9 @@ export class LampOutput {
     return isFresh ? this.#fault?.reason : undefined;
   }
 
-  /** Stops, and leaves red on where lamps would flash with nobody to switch them. */
+  /**
+   * Stops the timer and switches all heads to steady red, because flashing needs a running process.
+   */
   close(): void {
     this.#options.clock.clearTimeout(this.#timer);
     const { groups } = this.#options.intersection;
@@ -83,7 +88,8 @@ export class LampOutput {
 
   #play(nowMs: number): void {
     const fault = this.#find(nowMs);
-    // The timer is set before the report, because its receiver shows other lamps at once.
+    // Schedule the timer before reporting, because the fault handler synchronously outputs new lamp
+    // states.
     this.#arm(nowMs);
     if (!this.#isStarted) return;
     if (!fault) {
@@ -95,8 +101,8 @@ export class LampOutput {
   }
 
   /**
-   * Lights what should shine now, compares it with what does, and returns a difference that has
-   * lasted too long.
+   * Switches the bulbs and reads them back. Returns a fault on a hardware error, or if a mismatch
+   * has lasted too long.
    */
   #find(nowMs: number): Fault | undefined {
     const found = this.#oddNow(nowMs);
@@ -125,7 +131,10 @@ export class LampOutput {
     }
   }
 
-  /** What road users take a group's bulbs for: its lamp, if the right bulbs shine. */
+  /**
+   * Returns the lamp state that road users perceive for a signal group. This is the commanded state
+   * if the correct bulbs are lit.
+   */
   #seen(group: string, shining: Bulbs): Lamp {
     const bulbs = shining[group] ?? [];
     const lit = this.#lit[group] ?? [];

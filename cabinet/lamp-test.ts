@@ -1,7 +1,7 @@
 /**
- * Tests hardware before it is trusted: lights each bulb of an intersection, one signal group at a
- * time with all others red, and checks that the right bulbs shine. It serves authors of a
- * `Hardware` and those who wire one.
+ * A lamp test to run before hardware is put into service. It lights each bulb of an intersection,
+ * one signal group at a time with all other groups red, and verifies that the correct bulbs are
+ * lit. It is intended for authors of `Hardware` implementations and for installers.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -12,15 +12,30 @@ import type { Hardware } from './hardware.ts';
 import { hostClock } from './host-clock.ts';
 import { FAULT_MS } from './lamp-output.ts';
 
-/** Every combination of bulbs that a head can be asked for. Flashing lamps are dark in between. */
+/**
+ * Lamp states that cover every bulb combination of a signal head. `dark` covers the off phase of
+ * flashing lamps.
+ */
 const LAMPS: readonly Lamp[] = ['redAmber', 'green', 'amber', 'dark', 'red'];
-/** How often bulbs that have not followed yet are checked. In milliseconds. */
+/** Interval between checks while waiting for the bulbs to follow a command. */
 const LOOK_MS = 10;
 
 /**
- * Returns everything that is wrong, as text; nothing when the hardware follows. Bulbs may take as
- * long to follow as a driver allows, `FAULT_MS`. Leaves red on. Never rejects. No driver may
- * control the same lamps meanwhile.
+ * Runs a lamp test: lights every bulb combination, one signal group at a time, and reads the bulbs
+ * back. Bulbs get the same 200 ms to respond as under a lamp driver. The test ends with all heads
+ * red. No driver may control the same lamps during the test.
+ *
+ * @param intersection - The intersection. Only its signal groups are used.
+ * @param hardware - The hardware to test.
+ * @param clock - The clock for timeouts. Defaults to the host's monotonic clock.
+ * @returns One message per failed step, or an empty array if the hardware works. The promise never
+ * rejects.
+ * @example
+ * ```ts
+ * const hardware = fileHardware('bulbs', intersection);
+ * const problems = await checkHardware(intersection, hardware);
+ * for (const problem of problems) console.error(problem);
+ * ```
  */
 export const checkHardware = async (
   { groups }: Pick<Intersection, 'groups'>,

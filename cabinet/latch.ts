@@ -1,27 +1,31 @@
 /**
- * The latch: the reason why a driver flashes until an operator has inspected the lamps. A driver
- * that found conflicting lamps lit and forgot it at its restart would light them again.
+ * The latch stores the fault that keeps a driver flashing until an operator has inspected the
+ * lamps. Without it, a driver that had detected conflicting lamps would light them again after a
+ * restart.
  */
 
-/** Where the reason outlives the driver. */
+/** Storage for the cause of a latch that survives driver restarts. */
 export interface Latch {
-  /** The reason; undefined when nothing is latched. */
+  /** Returns the cause of the latch, or undefined if there is no latch. */
   read(): string | undefined;
   /**
-   * Stores the reason; undefined clears it. Returns why it is not durable, or a promise of that where
-   * a disk may take long.
+   * Stores the cause of the latch, or clears the latch if `reason` is undefined. Returns an error
+   * message if the change could not be persisted. Disk-backed implementations may return a promise.
    */
   write(reason: string | undefined): Later<string | undefined>;
 }
 
-/** A value that may have to be waited for. */
+/** A value, or a promise of that value. */
 export type Later<T> = T | Promise<T>;
 
-/** Calls `act` with the value: at once if it is there. */
+/**
+ * Calls `callback` with the value: synchronously for a plain value, or after resolution for a
+ * promise.
+ */
 export const whenThere = <T, R>(value: Later<T>, act: (value: T) => R): Later<R> =>
   value instanceof Promise ? value.then(act) : act(value);
 
-/** A latch that lasts as long as the process. */
+/** Creates an in-memory latch, which is lost when the process exits. */
 export const memoryLatch = (): Latch => {
   let kept: string | undefined;
   return {

@@ -1,13 +1,16 @@
 /**
- * Splits a stream of bytes into lines. Lengths are bounded, because a client may send gigabytes
- * without ever ending a line.
+ * Splits a byte stream into lines. The line length is limited, because a client could otherwise
+ * send gigabytes without a newline.
  */
 import type { Socket } from 'node:net';
 import { LAMP_LINE_BYTES_MAX } from '../protocol/cabinet/lamp-driver-lines.ts';
 
 const NEWLINE = 0x0a;
 
-/** Passes each line of `socket` to `heard`, and destroys the socket when a line is too long. */
+/**
+ * Calls `onLine` for each non-empty line received on `socket`. Destroys the socket if a line
+ * exceeds `maxBytes`.
+ */
 export const hearLines = (
   socket: Socket,
   heard: (line: string) => void,
@@ -25,7 +28,7 @@ export const hearLines = (
     }
     held = held.subarray(from);
     if (held.length > bytesMax) {
-      socket.destroy(new Error(`a line of more than ${bytesMax} bytes`));
+      socket.destroy(new Error(`line exceeds ${bytesMax} bytes`));
     }
   });
 };

@@ -1,10 +1,11 @@
-/** Finds the process that has locked a file, for messages. */
+/** Finds the process that holds a file lock, for use in error messages. */
 import { readdir, readFile, stat } from 'node:fs/promises';
 
 /**
- * The process that holds a lock of `flock` on this file. Linux lists the locks of each open file
- * in `/proc`; `/proc/locks` names the process that took a lock, which may have ended since. Undefined
- * elsewhere, and for processes of other users and containers, which Linux hides.
+ * Returns the id of the process that holds an `flock` lock on the file. It scans the per-descriptor
+ * lock lists in `/proc`, because `/proc/locks` names the process that took the lock, which may have
+ * exited since. Returns undefined on platforms other than Linux, and for processes of other users
+ * or containers, which Linux hides.
  */
 export const lockHolder = async (path: string): Promise<number | undefined> => {
   const { dev, ino } = await stat(path, { bigint: true });

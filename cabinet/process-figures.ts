@@ -1,19 +1,22 @@
 /**
- * Figures of this process for `greenwave metrics`. They are read when somebody asks. Only the
- * lateness of timers has to be noted as they fire, and takes a timer that the process needs anyway.
+ * Process metrics for `greenwave metrics`, collected on demand. Only timer lag has to be recorded
+ * continuously, and it is measured on a timer that the process already runs.
  */
 import type { ProcessFigures } from '../protocol/host-status.ts';
 
-/** The greatest lateness is that of the present period and of the one before. */
+/**
+ * Length of one measurement window. The maximum timer lag covers the current and the previous
+ * window.
+ */
 const PERIOD_MS = 60_000;
 
-/** The greatest lateness of a regular timer in the last minute or two. */
+/** Tracks the maximum lag of a periodic timer over the last one to two minutes. */
 export class Lateness {
   #sinceMs = Number.NEGATIVE_INFINITY;
   #worstMs = 0;
   #beforeMs = 0;
 
-  /** A timer that was due at `dueMs` fired at `nowMs`. */
+  /** Records that a timer scheduled for `dueMs` fired at `nowMs`. */
   fired(dueMs: number, nowMs: number): void {
     this.#turn(nowMs);
     this.#worstMs = Math.max(this.#worstMs, nowMs - dueMs);

@@ -1,11 +1,12 @@
 /**
- * Protected greens that turn permissive. Who was let in under protection is still inside when a
- * movement starts to which the group then yields. So the group passes through amber and red, and the
- * other movement waits until the junction is clear.
+ * Handles a protected green that turns permissive. Vehicles that entered under protection are still
+ * in the junction when the movement that they must now yield to starts. The signal group therefore
+ * passes through amber and red, and the other movement waits until the junction is clear.
  *
- * Nodes plan it so. Sequences of earlier versions let such a green go on. The lamps then show the
- * amber all the same. Whatever follows begins later and keeps its minimum, while sequences are still
- * checked against what the node planned: it must not be rejected for what it cannot know.
+ * Nodes plan this transition themselves, but sequences from earlier versions continue the green
+ * instead. The driver then inserts the amber anyway. Subsequent greens start later and keep their
+ * minimum duration. New sequences are still validated against the node's plan, so that a node is
+ * not rejected because of a delay that it cannot know about.
  */
 import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../protocol/district/district.ts';
@@ -19,10 +20,12 @@ import {
 } from './conflict-table.ts';
 import { type Wanted, wantedAt } from './timeline.ts';
 
-/** Least red before a green that was interrupted goes on, whatever its red clearance. */
+/**
+ * Minimum red time before an interrupted green resumes, regardless of the group's red clearance.
+ */
 export const BACK_RED_MS = 1_000;
 
-/** Another group: what it claims now, and what its sequence wants. */
+/** Another signal group, with its current claim and its target state. */
 export interface Other {
   readonly group: string;
   readonly claim: Claim;
@@ -30,8 +33,8 @@ export interface Other {
 }
 
 /**
- * Whether a movement starts, or gets its protection, while the green of `group` goes on as a
- * permissive one, and conflicts with those who were let in before.
+ * Returns true if, while `group` continues on a permissive green, another movement starts or
+ * becomes protected and conflicts with the vehicles that entered on the protected green.
  */
 export const meetsStart = (
   table: Table,
@@ -49,15 +52,19 @@ export const meetsStart = (
   });
 };
 
-/** How long it takes until those whom a protected green let in have left. */
+/**
+ * Returns the time that vehicles which entered on a protected green need to clear the junction:
+ * amber plus red clearance.
+ */
 export const leavingMs = (group: Group): number => {
   const { amberMs, redClearanceMs } = durationsOf(group);
   return amberMs + redClearanceMs;
 };
 
 /**
- * What a group would show if its green, on since `greenSinceMs`, had gone on as `accepted`. New
- * sequences are checked against this.
+ * Returns the state that a signal group would have if its green, which started at `greenSinceMs`,
+ * had continued according to the `accepted` timeline. New sequences are validated against this
+ * state.
  */
 export const asPlanned = (
   shown: Shown,

@@ -1,7 +1,8 @@
 /**
- * Accepts connections of nodes and operators to the lamp drivers, over a Unix socket or TCP on
- * loopback. No client is trusted: lines are bounded and checked, a node commands only the groups
- * that the description assigns to it, and a client that does not read is disconnected.
+ * The server through which nodes and operators connect to the lamp drivers, over a Unix socket or
+ * loopback TCP. Clients are untrusted: lines are length-limited and validated, a node may command
+ * only the signal groups that the intersection description assigns to it, and a client that stops
+ * reading is disconnected.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
@@ -39,38 +40,51 @@ import { type Latch, type Later, whenThere } from './latch.ts';
 import { hearLines } from './lines.ts';
 import { type Lateness, processFigures } from './process-figures.ts';
 
-/** Greatest number of simultaneous connections. */
+/** Maximum number of concurrent connections. */
 const CLIENTS_MAX = 256;
-/** Unread bytes at which a client is disconnected. */
+/** Maximum size of a client's send buffer. A client that exceeds it is disconnected. */
 const UNREAD_BYTES_MAX = 262_144;
-/** Malformed lines at which a client is disconnected. */
+/** Number of malformed lines after which a client is disconnected. */
 const MALFORMED_LINES_MAX = 100;
 
 export interface CabinetOptions {
   readonly intersections: readonly Intersection[];
-  /** Monotonic and shared by all drivers of the host, so instants stay valid after a restart. */
+  /**
+   * A monotonic clock shared by all drivers on the host, so that timestamps remain valid after a
+   * restart.
+   */
   readonly clock: DriverClock;
-  /** Milliseconds since the Unix epoch that never go back. */
+  /** Returns milliseconds since the Unix epoch. The value must never decrease. */
   readonly stamp: () => number;
-  /** Who may clear latches. Without it, or where operators have no key, every client may. */
+  /**
+   * Authenticates the operators who may clear latches. If it is omitted or there is no operator
+   * key, any client that is not a node may clear them.
+   */
   readonly operators?: Operators | undefined;
-  /** Called when no other driver has these lamps any more. */
+  /**
+   * Loads the latch of an intersection. Called only after the previous driver has released the
+   * lamps.
+   */
   readonly latchOf: (intersection: string) => Later<Latch>;
   /**
-   * The bulbs of an intersection, if it has any here. Throws `CabinetError` when some are missing.
+   * Returns the hardware of an intersection, or undefined if it has none on this host. Throws a
+   * `CabinetError` if bulbs are missing.
    */
   readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
   /**
-   * Called at every change with what an intersection shows and when it changed: by `stamp`, and on
-   * the clock.
+   * Called on every lamp change with the new lamp states and two timestamps: `t` (Unix time) and
+   * `nowMs` (monotonic time).
    */
   readonly show: (intersection: string, line: Omit<LampsShowing, 'type' | 'intersection'>) => void;
   readonly report: (report: Report) => void;
-  /** How late this process is, for its status. */
+  /** The timer lag of this process, which is included in status replies. */
   readonly lateness?: Lateness;
 }
 
-/** What an operator should know. */
+/**
+ * A message from a lamp driver to the operator. `kind` is `refused` for a rejected command or line,
+ * and `error` for anything else, such as a latch or a host suspension.
+ */
 export interface Report {
   readonly kind: 'error' | 'refused';
   readonly intersection?: string;
@@ -79,17 +93,20 @@ export interface Report {
 
 export interface Cabinet {
   readonly drivers: ReadonlyMap<string, Driver>;
-  /** How many nodes are connected and accepted. */
+  /** Returns the number of connected clients that are registered as nodes. */
   entered(): number;
-  /** The host and its monotonic clock were suspended: earlier commands are no longer valid. */
+  /**
+   * Discards all earlier commands after the host, and therefore its monotonic clock, was suspended.
+   */
   suspended(byMs: number): void;
-  /** Stops listening. The drivers must have ended before; hardware is left at red. */
+  /** Stops listening and leaves the hardware at red. The drivers must be stopped first. */
   close(): Promise<void>;
 }
 
 /**
- * Starts to listen, then starts the drivers. Throws `CabinetError` when another driver listens
- * there, or switches the same bulbs. A former driver that is ending is waited for.
+ * Starts listening, then starts the drivers. Waits for a previous driver that is still shutting
+ * down. Throws a `CabinetError` if another driver listens at the address or controls the same
+ * bulbs.
  */
 export const openCabinet = async (door: Door, options: CabinetOptions): Promise<Cabinet> => {
   const server = new CabinetServer(options);
@@ -133,7 +150,6 @@ class CabinetServer implements Cabinet {
     }
   }
 
-  /** Opens the hardware of each intersection. */
   #openHardware(): void {
     const { intersections, clock, hardwareOf } = this.#options;
     for (const intersection of intersections) {
@@ -142,7 +158,7 @@ class CabinetServer implements Cabinet {
       if (!hardware) continue;
       this.#files.push(...(hardware.files ?? []));
       const failed = (reason: string, lamps: Lamps = {}) => {
-        // If conflicting bulbs are lit, that becomes the reason of the latch.
+        // Check for conflicts first, so that a conflict is recorded as the cause of the latch.
         this.drivers.get(id)?.sensed(lamps);
         this.drivers.get(id)?.fail(reason);
       };
@@ -174,8 +190,8 @@ class CabinetServer implements Cabinet {
   }
 
   suspended(byMs: number): void {
-    // Lines that still wait in their pipes were sent before; nodes that slept as well must connect
-    // again.
+    // Drop all connections, because buffered lines were sent before the suspension. Nodes that were
+    // also suspended must reconnect.
     for (const { socket } of this.#clients) socket.destroy();
     for (const driver of this.drivers.values()) driver.suspended(byMs);
   }
@@ -196,8 +212,8 @@ class CabinetServer implements Cabinet {
         this.#send(client, { type: 'lamps.showing', intersection, ...line });
       }
     }
-    // Sent before the hardware is switched: bulbs that fail cause another change at once, which is
-    // sent next.
+    // Switch the hardware only after notifying the clients. A bulb failure triggers another change
+    // synchronously, and clients must receive the two changes in order.
     this.#outputs.get(intersection)?.show(lamps, nowMs);
   }
 
@@ -220,7 +236,7 @@ class CabinetServer implements Cabinet {
 
   #receive(client: ConnectedClient, line: LineFromNode): void {
     const nowMs = this.#options.clock.now();
-    // Reading the clock may have found a suspension and closed this connection.
+    // Reading the clock may have detected a suspension and closed this connection.
     if (client.socket.destroyed) return;
     if (line.type === 'lamps.time') {
       this.#send(client, { type: 'lamps.time', id: line.id, nowMs });
@@ -236,7 +252,8 @@ class CabinetServer implements Cabinet {
       return;
     }
     const driver = this.drivers.get(line.intersection);
-    if (!driver) this.#reject(client, `no intersection ${line.intersection} here`);
+    if (!driver)
+      this.#reject(client, `this driver does not serve intersection ${line.intersection}`);
     else if (line.type === 'lamps.enter') this.#enter(client, line, driver);
     else if (line.type === 'lamps.sequence' || line.type === 'lamps.flash') {
       this.#follow(client, line, driver);
@@ -288,13 +305,13 @@ class CabinetServer implements Cabinet {
     this.#send(client, { type: 'lamps.showing', intersection, t, nowMs, lamps, ...byOrder });
   }
 
-  /** Sets an input, and from now on shows the lamps to the client that set it. */
+  /** Sets an input and subscribes the client to the intersection's lamp changes. */
   #input(client: ConnectedClient, line: LampsInput): void {
     const { intersection } = line;
     const refused = this.#inputs.get(intersection)?.set(line);
     const driver = this.drivers.get(intersection);
     if (refused !== undefined || !driver) {
-      this.#reject(client, refused ?? `no intersection ${intersection} here`);
+      this.#reject(client, refused ?? `this driver does not serve intersection ${intersection}`);
       return;
     }
     this.#watch(client, intersection, driver);
@@ -327,8 +344,8 @@ class CabinetServer implements Cabinet {
       ...(last && { last }),
     });
     if (refused !== undefined) {
-      const who = entered?.node ?? 'someone who did not enter';
-      const message = `${incarnation}.${counter} of ${who}: ${refused}`;
+      const who = entered?.node ?? 'an unregistered client';
+      const message = `command ${incarnation}.${counter} from ${who}: ${refused}`;
       this.#options.report({ kind: 'refused', intersection, message });
     }
   }
@@ -347,7 +364,7 @@ class CabinetServer implements Cabinet {
 
   #rejectMalformed(client: ConnectedClient): void {
     client.malformed += 1;
-    this.#reject(client, `not a line of this protocol (${client.malformed})`);
+    this.#reject(client, `malformed line (${client.malformed} on this connection)`);
     if (client.malformed >= MALFORMED_LINES_MAX) client.socket.destroy();
   }
 

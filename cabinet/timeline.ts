@@ -1,43 +1,52 @@
 /**
- * Reads what a timeline wants at one instant. Sequences arrive early or late, so a driver never
- * plays one from its start; at every instant it looks up what should be shown now.
+ * Looks up the target state of a timeline at a given time. Sequences can arrive early or late, so a
+ * driver never executes one from its first step; it always looks up the state for the current time.
  *
- * A timeline belongs to one signal group. Rejected: a list of states of the whole intersection,
- * because at a shared intersection several nodes send their own parts.
+ * A timeline describes one signal group rather than the whole intersection, because at a shared
+ * intersection several nodes each send their own part.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { isGreen } from './conflict-table.ts';
 
-/** How late a green may begin and still count as begun on time. Timers are never exact. */
+/**
+ * Maximum delay with which a green still counts as having started on time, since timers are never
+ * exact.
+ */
 export const START_LATE_MS_MAX = 250;
 /**
- * The same where one driver lights the whole intersection. It can let a late green last for its
- * minimum, because whatever follows waits. So a busy host, which is late at every change of lamps,
- * does not skip greens.
+ * The tolerance for late green starts when a single driver controls the whole intersection. Such a
+ * driver can hold a late green for its minimum duration, because the following greens wait. A busy
+ * host that is late on every change therefore does not skip greens.
  */
 export const START_LATE_ALONE_MS_MAX = 1_000;
 
 /**
- * How much the instants of one sequence may differ from those of the next: clocks are compared anew
- * for each.
+ * Allowed difference between the times in consecutive sequences, because each sequence is converted
+ * with a new clock offset estimate.
  */
 export const TOLERANCE_MS = 50;
 
-/** What a timeline wants at one instant. */
+/** The state that a timeline specifies at a given time. */
 export interface Wanted {
   readonly lamp: Lamp;
-  /** When it began, or `nowMs` when the timeline does not say. */
+  /** The scheduled start of this lamp state, or `nowMs` if the timeline does not specify it. */
   readonly fromMs: number;
-  /** The present green, or the one that red-amber announces: from its start to its amber. */
+  /**
+   * The start of the current green, or of the green that follows the current red-amber. That green
+   * lasts until `greenUntilMs`.
+   */
   readonly greenFromMs: number;
   readonly greenUntilMs: number;
-  /** The next green that follows a red, if any. */
+  /** The next green that follows a red, if there is one. */
   readonly coming?: { readonly lamp: Lamp; readonly fromMs: number } | undefined;
 }
 
-/** What `timeline` wants at `nowMs`: red when it is over or absent. */
+/**
+ * Returns the state that `timeline` specifies at `nowMs`. A finished or missing timeline yields
+ * red.
+ */
 export const wantedAt = (timeline: Timeline | undefined, nowMs: number): Wanted => {
   const steps = timeline ?? [];
   const at = steps.findIndex(({ untilMs }) => untilMs > nowMs);
@@ -46,7 +55,7 @@ export const wantedAt = (timeline: Timeline | undefined, nowMs: number): Wanted 
     const fromMs = steps.at(-1)?.untilMs ?? nowMs;
     return { lamp: 'red', fromMs, greenFromMs: fromMs, greenUntilMs: fromMs };
   }
-  // Consecutive steps may have the same lamp.
+  // Consecutive steps may have the same lamp state, so find the first of them.
   let first = at;
   while (steps[first - 1]?.lamp === step.lamp) first -= 1;
   const fromMs = steps[first - 1]?.untilMs ?? nowMs;
@@ -68,24 +77,30 @@ const comingAfter = (steps: Timeline, at: number): Wanted['coming'] => {
   return green && { lamp: green.lamp, fromMs: steps[next - 1]?.untilMs ?? 0 };
 };
 
-/** When `timeline` next wants something else; undefined when it is over. */
+/** Returns the time of the timeline's next step, or undefined if the timeline has finished. */
 export const nextChangeMs = (timeline: Timeline | undefined, nowMs: number): number | undefined =>
   timeline?.find(({ untilMs }) => untilMs > nowMs)?.untilMs;
 
-/** Whether `timeline` has nothing more to come. */
+/** Returns true if the timeline has no remaining steps. */
 export const isOver = (timeline: Timeline | undefined, nowMs: number): boolean =>
   nextChangeMs(timeline, nowMs) === undefined;
 
-/** The present, and how late a green may begin and still count as begun on time. */
+/**
+ * The current time, and the maximum delay with which a green still counts as having started on
+ * time.
+ */
 export interface Present {
   readonly nowMs: number;
   readonly lateMsMax: number;
 }
 
-/** From when a green counts that was due at `fromMs` and begins now. */
+/**
+ * Returns the effective start of a green that was scheduled for `fromMs` and starts now: `fromMs`
+ * if the delay is within the tolerance, otherwise the current time.
+ */
 export const countedFrom = (fromMs: number, { nowMs, lateMsMax }: Present): number =>
   nowMs - fromMs <= lateMsMax ? fromMs : nowMs;
 
-/** How much green remains for a group that would begin now. */
+/** Returns the remaining green time for a signal group whose green starts now. */
 export const greenLeftMs = (wanted: Wanted, present: Present): number =>
   wanted.greenUntilMs - Math.max(wanted.greenFromMs, countedFrom(wanted.fromMs, present));

@@ -1,11 +1,11 @@
 /**
- * Sends frames to one peer over one TCP connection. The connection ends at the first sign that
- * frames do not arrive, and the next frame opens a new one: bytes that may have been lost cannot be
- * sent again without the risk that the peer receives them twice.
+ * Sends frames to one peer over one TCP connection. The connection is closed at the first sign that
+ * frames are not arriving, and the next frame opens a new one. Frames that may have been lost are
+ * not retransmitted, because the peer could then receive them twice.
  *
- * The peer acknowledges every frame with a newline. TCP alone is not enough: with a pulled cable it
- * accepts bytes for many minutes, and after the cable is back its own retries come at ever longer
- * intervals. A frame that is not acknowledged in time ends the connection.
+ * The peer acknowledges every frame with a newline, and a frame that is not acknowledged in time
+ * closes the connection. TCP alone is not sufficient: with an unplugged cable it accepts data for
+ * many minutes, and its retransmission backoff delays recovery after the cable is reconnected.
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { framed } from './frames.ts';
@@ -22,24 +22,31 @@ import type { Address, Loss } from './transport.ts';
 
 export interface ConnectionOptions {
   readonly to: Address;
-  /** The local address that the connection comes from. */
+  /** The local IP address to connect from. */
   readonly from: string;
   /**
-   * With keys, the connection is encrypted, and a peer without them can neither read nor answer.
+   * Pre-shared keys for TLS. If set, the connection is encrypted, and a peer without a key can
+   * neither read nor acknowledge frames.
    */
   readonly keys: SharedKeys | undefined;
-  /** Called once, possibly during `send`. Nothing that is sent from now on arrives. */
+  /**
+   * Called once when the connection fails or closes, possibly during `send`. Frames sent afterwards
+   * are not delivered.
+   */
   ended(why: Loss, wasAnswered: boolean): void;
 }
 
 export class Connection {
-  /** The socket that frames are written to. With keys it is a TLS socket over `#raw`. */
+  /**
+   * The socket that frames are written to. If keys are configured, it is a TLS socket that wraps
+   * `#raw`.
+   */
   readonly #socket: Socket;
   readonly #raw: Socket;
   /** True until the handshake is complete. */
   #isConnecting = true;
   readonly #ended: (why: Loss, wasAnswered: boolean) => void;
-  /** Frames sent and not yet acknowledged. */
+  /** Number of frames that have been sent but not yet acknowledged. */
   #unanswered = 0;
   #timeout: NodeJS.Timeout | undefined;
   #wasAnswered = false;
@@ -69,9 +76,7 @@ export class Connection {
     this.#wait(CONNECT_MS_MAX);
   }
 
-  /**
-   * Queues a frame. The socket's own buffer is the queue: it holds what the peer has not yet taken.
-   */
+  /** Queues a frame for sending. The socket's write buffer serves as the queue. */
   send(bytes: Uint8Array, isSpare = false) {
     const socket = this.#socket;
     if (isSpare && socket.writableLength + bytes.length >= QUEUE_SPARE_BYTES_MAX) return;
@@ -82,7 +87,10 @@ export class Connection {
     this.#unanswered += 1;
   }
 
-  /** Sends what is queued and closes the connection. Resolves when the peer has read everything. */
+  /**
+   * Flushes the queued frames and closes the connection. Resolves when the peer has read all of
+   * them.
+   */
   async finish(): Promise<void> {
     if (this.#hasEnded) return;
     await new Promise<void>((resolve) => {
@@ -91,17 +99,20 @@ export class Connection {
     });
   }
 
-  /** Drops what is queued. */
+  /** Aborts the connection and discards the queued frames. */
   drop() {
     this.#hasEnded = true;
     clearTimeout(this.#timeout);
-    // A reset instead of an orderly close: otherwise the kernel would go on trying to deliver these
-    // bytes beside a newer connection.
+    // Send a TCP reset instead of closing gracefully. Otherwise the kernel would keep trying to
+    // deliver the old data in parallel with a newer connection.
     this.#raw.resetAndDestroy();
     this.#socket.destroy();
   }
 
-  /** Frames that are sent in one turn of the event loop leave in one packet. */
+  /**
+   * Corks the socket, so that the frames written in one event loop iteration are sent in one
+   * packet.
+   */
   #cork() {
     if (this.#isCorked) return;
     this.#isCorked = true;
@@ -120,8 +131,9 @@ export class Connection {
   }
 
   /**
-   * Gives the peer up after `ms`, unless a later call or an acknowledgement comes first. Data that
-   * has already arrived is read before, because the pause may have been in this process.
+   * Restarts the timeout after which the peer is reported as unreachable. Pending input is
+   * processed before the timeout takes effect, because the delay may have been a pause of this
+   * process.
    */
   #wait(ms: number) {
     clearTimeout(this.#timeout);
@@ -141,8 +153,8 @@ export class Connection {
 }
 
 /**
- * Whether `to` is an address that one can connect to. Announcements of strangers may contain
- * anything.
+ * Returns true if the address is a valid IP address and port. Addresses announced by unknown peers
+ * are untrusted input.
  */
 export const canConnectTo = ({ host, port }: Address): boolean =>
   isIP(host) !== 0 && Number.isInteger(port) && port > 0 && port <= 65_535;

@@ -1,17 +1,18 @@
 /**
- * Holds back the messages to one peer, in order: on a slow link until they are due, on a cut link
- * until the link works again or the time is up. Part of `faulty.ts`.
+ * Delays the messages to one peer while preserving their order. On a slow link they are held until
+ * they are due; on a cut link, until the link is restored or a timeout expires. Used by
+ * `faulty.ts`.
  */
 import { QUEUE_BYTES_MAX, QUEUE_SPARE_BYTES_MAX } from './limits.ts';
 import type { Loss } from './transport.ts';
 
 /**
- * How long a cut may hold messages back before the peer is reported as unreachable. Real
- * connections wait as long.
+ * How long messages are held on a cut link before the peer is reported as unreachable. It matches
+ * the timeout of real connections.
  */
 const UNREACHABLE_MS = 3000;
 
-/** The clock that delays are measured by. */
+/** The clock and timers used to delay messages. */
 export interface Timers {
   now(): number;
   setTimeout(fn: () => void, ms: number): unknown;
@@ -23,19 +24,22 @@ interface DelayQueueOptions {
   readonly isCut: boolean;
   readonly pass: (bytes: Uint8Array) => void;
   /**
-   * Called when the queue is empty. With a reason, the rest of the queue was dropped, and the loss
-   * has to be reported.
+   * Called when the queue has become empty. If `reason` is set, the remaining messages were dropped
+   * and the caller must report the loss.
    */
   readonly ended: (why?: Loss) => void;
 }
 
-/** The messages that are held back on their way to one peer. */
+/** A queue of delayed messages to one peer. */
 export class DelayQueue {
   readonly #options: DelayQueueOptions;
   #waiting: { readonly bytes: Uint8Array; readonly dueMs: number }[] = [];
   #waitingBytes = 0;
   #isCut: boolean;
-  /** Why the connection was lost. Through a cut the sender cannot learn of it yet. */
+  /**
+   * The reason why the connection was lost. It is not reported while the link is cut, because the
+   * sender could not detect the loss yet.
+   */
   #lost: Loss | undefined;
   #timer: unknown;
   #cutTimeout: unknown;

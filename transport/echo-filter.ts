@@ -1,17 +1,23 @@
 /**
- * Drops a node's own datagrams when the network brings them back. The node would drop them as well,
- * but only after it has verified, parsed and checked them. Other nodes on its host need the echo, so
- * it cannot be switched off.
+ * Drops a node's own datagrams when multicast loopback delivers them back. The node would also drop
+ * them, but only after authenticating, parsing and validating them. Loopback cannot be disabled,
+ * because other nodes on the same host depend on it.
  */
 import type { Transport } from './transport.ts';
 
-/** The last datagrams whose echo is waited for. Later echoes are left to the node. */
+/**
+ * Maximum number of sent datagrams that are remembered for echo detection. Echoes of older
+ * datagrams are passed on to the node.
+ */
 const AWAITED_MAX = 16;
 
 export const withoutEchoes = (transport: Transport): Transport => ({
   open: async (handlers) => {
     const awaited: Uint8Array[] = [];
-    /** Echoes come in order: those before this one are lost. */
+    /**
+     * Returns true if `bytes` is the echo of a sent datagram. Echoes arrive in order, so the echoes
+     * of earlier datagrams are considered lost.
+     */
     const takeEcho = (bytes: Uint8Array): boolean => {
       const place = awaited.findIndex(
         (sent) => sent.length === bytes.length && Buffer.compare(sent, bytes) === 0,

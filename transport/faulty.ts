@@ -1,60 +1,62 @@
 /**
- * A transport with deliberate faults: links to named peers are cut or slow, and the network loses
- * and delays messages. It wraps the transport of a real process, so that somebody can try faults on
- * a live district. It behaves as a network would: a lost datagram is gone; messages to one peer are
- * held back in order, and reported as unreachable when they are held for too long.
+ * A fault-injecting transport: it cuts or slows the links to specific peers, and drops and delays
+ * messages at random. It wraps the transport of a real process, so that faults can be tested on a
+ * live district. It behaves like a real network: a lost datagram is never delivered, whereas
+ * unicast messages are delayed in order, and the peer is reported as unreachable if they are
+ * delayed for too long.
  *
- * The receiver applies faults to datagrams, because one datagram is for all nodes. The sender
- * applies them to messages for one node, because only the sender learns of their loss. So both ends
- * of a link need the same settings.
+ * Faults on datagrams are applied by the receiver, because one datagram goes to all nodes. Faults
+ * on unicast messages are applied by the sender, because only the sender is notified of their loss.
+ * Both ends of a link therefore need the same settings.
  *
- * Rejected: `nft` and `tc`, which need root and affect everybody on the interface; a network port
- * for faults, which anybody on the network could reach. The settings come from the supervisor over
- * the channel between parent and child process.
+ * The supervisor sends the settings over the IPC channel to its child process. Rejected
+ * alternatives: `nft` and `tc` require root and affect all traffic on the interface, and a control
+ * port for faults would be reachable by anyone on the network.
  */
 
 import { DelayQueue, type Timers } from './delay-queue.ts';
 import { assertFrame } from './frames.ts';
 import type { Address, Handlers, Loss, Origin, Port, Transport } from './transport.ts';
 
-/** The faults of the link to one peer. */
+/** The faults injected on the link to one peer. */
 export interface PeerFaults {
   readonly node: string;
   /**
-   * Where the peer listens, if that is known. Until then, messages to this peer alone get through.
+   * The peer's listening address. Until it is known, unicast messages to this peer are not cut or
+   * slowed.
    */
   readonly address?: Address;
   readonly isCut: boolean;
   readonly slowMs: number;
 }
 
-/** All faults of the network, from the view of one node. */
+/** All injected network faults, from the perspective of one node. */
 export interface LinkFaults {
   readonly peers: readonly PeerFaults[];
   /**
-   * The share of datagrams that is lost, and of messages to one node that is delayed by a
+   * The fraction of datagrams that are lost, and of unicast messages that are delayed by a
    * retransmission.
    */
   readonly lossRatio: number;
-  /** Every message is delayed by a random time up to this one. */
+  /** Upper bound of the random delay that is added to every message. */
   readonly latencyMsMax: number;
 }
 
 export const noFaults: LinkFaults = { peers: [], lossRatio: 0, latencyMsMax: 0 };
 
 export interface FaultyOptions {
-  /** The node that owns the transport. A node is never cut off from itself. */
+  /** The id of the node that owns the transport. A node is never cut off from itself. */
   readonly node: string;
-  /** The sender that these bytes name, if they name one. */
+  /** Extracts the sender's node id from a message, or returns undefined if it has none. */
   readonly senderOf: (bytes: Uint8Array) => string | undefined;
-  /** A random number: at least 0, less than 1. */
+  /** Returns a random number in the range [0, 1). */
   readonly random: () => number;
   readonly clock: Timers;
 }
 
-/** How long TCP takes to send a lost packet again. */
+/** Simulated delay of a TCP retransmission. */
 const RETRANSMIT_MS = 200;
-/** Delayed datagrams that are kept at one time. Beyond this number they are lost. */
+/** Maximum number of delayed datagrams held at once. Further datagrams are dropped. */
 const UNDER_WAY_MAX = 10_000;
 
 export class FaultyTransport implements Transport {
@@ -68,7 +70,7 @@ export class FaultyTransport implements Transport {
     this.#options = options;
   }
 
-  /** Sets the faults from now on. Messages that are already delayed keep their delay. */
+  /** Replaces the injected faults. Messages that are already delayed keep their delay. */
   setFaults(hurt: LinkFaults): void {
     this.#hurt = hurt;
     for (const port of this.#ports) port.changed(hurt);
@@ -79,7 +81,7 @@ export class FaultyTransport implements Transport {
     port.changed(this.#hurt);
     port.inner = await this.#inner.open(port.innerHandlers);
     this.#ports.add(port);
-    // The faults may have changed while the sockets were opened.
+    // The faults may have changed while the sockets were being opened.
     port.changed(this.#hurt);
     port.closed = () => this.#ports.delete(port);
     return port;
@@ -91,7 +93,7 @@ const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
 class FaultyPort implements Port {
   inner: Port | undefined;
   closed: () => void = () => {};
-  /** The handlers that the inner port calls. */
+  /** The handlers passed to the wrapped port. */
   readonly innerHandlers: Handlers;
   readonly #handlers: Handlers;
   readonly #options: FaultyOptions;
@@ -141,7 +143,10 @@ class FaultyPort implements Port {
     else (way ?? this.#queueTo(key, to)).send(bytes, lateMs, isSpare);
   }
 
-  /** Messages that are only slow are still sent; messages behind a cut are dropped. */
+  /**
+   * Closes the port. Messages queued on a slow link are still sent; messages queued on a cut link
+   * are dropped.
+   */
   async close(): Promise<void> {
     for (const timer of this.#timers) this.#options.clock.clearTimeout(timer);
     this.#timers.clear();
@@ -156,7 +161,7 @@ class FaultyPort implements Port {
     return this.inner;
   }
 
-  /** True while there are no faults. */
+  /** True if no faults are being injected. */
   get #isFaultless(): boolean {
     const { peers, lossRatio, latencyMsMax } = this.#hurt;
     return peers.length === 0 && lossRatio === 0 && latencyMsMax === 0;
@@ -166,7 +171,7 @@ class FaultyPort implements Port {
     return this.#byAddress.get(key)?.isCut === true;
   }
 
-  /** How much later a message arrives than without faults. */
+  /** Returns the delay that the injected faults add to a message. */
   #delayMs(peer: PeerFaults | undefined, isSentAgain: boolean): number {
     const { random } = this.#options;
     const { lossRatio, latencyMsMax } = this.#hurt;
@@ -192,7 +197,7 @@ class FaultyPort implements Port {
     const lateMs = origin.via === 'one' ? 0 : this.#datagramDelayMs(bytes);
     if (lateMs === 0) this.#handlers.heard(bytes, origin);
     else if (lateMs !== undefined && this.#timers.size < UNDER_WAY_MAX) {
-      // A receiver must not keep the bytes that it is given, so this is a copy.
+      // Copy the bytes, because a receiver must not retain the buffer that it is given.
       const kept = bytes.slice();
       const timer = this.#options.clock.setTimeout(() => {
         this.#timers.delete(timer);
@@ -202,7 +207,7 @@ class FaultyPort implements Port {
     }
   }
 
-  /** By how much a datagram is delayed; undefined when it is lost. */
+  /** Returns the delay of a datagram, or undefined if the datagram is dropped. */
   #datagramDelayMs(bytes: Uint8Array): number | undefined {
     if (this.#isFaultless) return 0;
     const { node, senderOf, random } = this.#options;
@@ -213,7 +218,10 @@ class FaultyPort implements Port {
     return this.#delayMs(peer, false);
   }
 
-  /** Through a cut link no reset arrives: the sender notices only silence. */
+  /**
+   * Handles a lost connection. A TCP reset cannot cross a cut link, so in that case the sender only
+   * observes a timeout.
+   */
   #lose(to: Address, why: Loss): void {
     const key = keyOf(to);
     const way = this.#queues.get(key);

@@ -1,39 +1,42 @@
 /**
- * Splits a stream of bytes into frames at newlines. Messages are JSON text on one line, which
- * contains no newline, so a program in any language can read and write such a stream.
+ * Splits a byte stream into newline-delimited frames. Each message is a single line of JSON, so a
+ * program in any language can read and write the stream.
  */
 import { assert } from '../protocol/assert.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX } from './transport.ts';
 
 export const NEWLINE = 0x0a;
 
-/** Throws unless every transport can send `bytes` to all nodes. */
+/** Asserts that `bytes` fits in a multicast datagram on every transport. */
 export const assertDatagram = (bytes: Uint8Array): void =>
   assert(bytes.length <= DATAGRAM_BYTES_MAX, `a datagram of ${bytes.length} bytes is too long`);
 
-/** Throws unless every transport can send `bytes` to one node. */
+/** Asserts that `bytes` is a valid unicast frame on every transport. */
 export const assertFrame = (bytes: Uint8Array): void => {
   assert(bytes.length <= FRAME_BYTES_MAX, `a frame of ${bytes.length} bytes is too long`);
-  assert(!bytes.includes(NEWLINE), 'a frame contains a newline, which would end it');
+  assert(
+    !bytes.includes(NEWLINE),
+    'a frame must not contain a newline, which is the frame delimiter',
+  );
 };
 
-/** The frame with its newline, ready for the stream. */
+/** Returns a copy of the frame with the newline delimiter appended. */
 export const framed = (bytes: Uint8Array): Uint8Array => {
-  const line = Buffer.allocUnsafe(bytes.length + 1); // From a pool; all of it is overwritten.
+  const line = Buffer.allocUnsafe(bytes.length + 1); // Uninitialised, but fully overwritten below.
   line.set(bytes);
   line[bytes.length] = NEWLINE;
   return line;
 };
 
-/** Reads the frames of one stream from the chunks it arrives in. */
+/** Reassembles the frames of one stream from its chunks. */
 export class FrameReader {
-  /** The beginning of a frame whose newline has not arrived yet. */
+  /** The chunks of an incomplete frame whose newline has not arrived yet. */
   #parts: Uint8Array[] = [];
   #partsBytes = 0;
 
   /**
-   * Calls `heard` with every frame that `chunk` completes. Returns false when a frame is longer
-   * than `FRAME_BYTES_MAX`: then nothing more can be read from this stream.
+   * Calls `onFrame` for every frame that `chunk` completes. Returns false if a frame exceeds
+   * `FRAME_BYTES_MAX`, after which the stream is unusable.
    */
   read(chunk: Uint8Array, heard: (frame: Uint8Array) => void): boolean {
     let start = 0;

@@ -1,9 +1,9 @@
-/** The IPv4 addresses of this host, and which senders belong to which of its interfaces. */
+/** Lists the IPv4 addresses of this host, and filters multicast senders by network interface. */
 import { networkInterfaces } from 'node:os';
 
 export interface HostAddress {
   readonly address: string;
-  /** The name of its interface. */
+  /** The name of the network interface that has this address. */
   readonly name: string;
   readonly isLoopback: boolean;
 }
@@ -12,7 +12,7 @@ export const hostAddresses = (): HostAddress[] =>
   Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses
       .filter(({ family }) => family === 'IPv4')
-      // Further addresses of eth0 may have labels such as eth0:1.
+      // Secondary addresses of eth0 may have labels such as eth0:1.
       .map(({ address, internal }) => ({
         address,
         isLoopback: internal,
@@ -20,7 +20,7 @@ export const hostAddresses = (): HostAddress[] =>
       })),
   );
 
-/** For messages, such as `10.0.0.1 (eth0), 127.0.0.1 (lo)`. */
+/** Formats addresses for messages, for example `10.0.0.1 (eth0), 127.0.0.1 (lo)`. */
 export const addressList = (addresses: readonly HostAddress[] = hostAddresses()): string =>
   [...addresses]
     .sort((a, b) => Number(a.isLoopback) - Number(b.isLoopback))
@@ -28,41 +28,44 @@ export const addressList = (addresses: readonly HostAddress[] = hostAddresses())
     .join(', ');
 
 /**
- * Why this address cannot be that of a node, if it is one that no interface has: others connect to
- * the address that a node announces.
+ * Returns an error message if the address is not a unicast address, such as a wildcard or multicast
+ * address. Peers must be able to connect to the address that a node announces.
  */
 export const addressFault = (address: string): string | undefined => {
   const first = Number(address.split('.')[0]);
   const isOfOne = first > 0 && first < 224;
   return isOfOne
     ? undefined
-    : `Other nodes connect to this address, so it must be one of this host: ${addressList()}.`;
+    : `Other nodes connect to this address, so it must be an address of this host: ${addressList()}.`;
 };
 
-/** Why a node cannot listen at this address, if no interface of this host has it now. */
+/** Returns an error message if no interface of this host currently has the address. */
 export const absence = (address: string): string | undefined => {
   const here = hostAddresses();
   const isHere = isLoopbackAddress(address) || here.some((one) => one.address === address);
   return isHere
     ? undefined
-    : `no interface of this machine has the address ${address}; it has ${addressList(here)}; name one of them by --interface`;
+    : `no interface of this host has the address ${address}; ` +
+        `available addresses: ${addressList(here)}; select one with --interface`;
 };
 
 const isLoopbackAddress = (address: string) => address.startsWith('127.');
 
 /**
- * Tells whether a multicast datagram came by the interface of a node. Linux gives a socket the
- * datagrams of every interface on which any process of the host has joined the group, and Node.js
- * cannot switch that off (`IP_MULTICAST_ALL`). So a trial on loopback would meet the real nodes of
- * the host. The interface of a datagram is not known either, but its sender is: what comes from
- * another interface of this host did not come by ours. Other hosts may be several routers away, so
- * they are all heard, but never on loopback.
+ * Determines whether a multicast datagram arrived on the node's interface. Linux delivers to a
+ * socket the datagrams from every interface on which any local process has joined the group, and
+ * Node.js cannot disable this (`IP_MULTICAST_ALL`). A test on loopback would therefore receive
+ * messages from the production nodes on the same host.
+ *
+ * The receiving interface is not available either, so the filter uses the sender's address:
+ * datagrams from another interface of this host are rejected. Remote hosts may be several routers
+ * away, so all of them are accepted, unless the node runs on loopback.
  */
 export class SenderFilter {
   readonly #own: string;
   readonly #list: () => readonly HostAddress[];
   #isLoopback = false;
-  /** The addresses of this host: true for those of our interface. */
+  /** Maps each address of this host to true if it belongs to the node's interface. */
   #ours: ReadonlyMap<string, boolean> = new Map();
 
   constructor(own: string, list: () => readonly HostAddress[] = hostAddresses) {
@@ -71,7 +74,7 @@ export class SenderFilter {
     this.refresh();
   }
 
-  /** Reads the addresses of the host again, which takes a fraction of a millisecond. */
+  /** Reloads the addresses of this host, which takes less than a millisecond. */
   refresh(): void {
     const all = this.#list();
     const own = all.find(({ address }) => address === this.#own);

@@ -1,13 +1,14 @@
 /**
- * The keys of one district in one process. It signs datagrams and frames, verifies those of others,
- * and gives the pre-shared key for TLS connections.
+ * Holds the keys of one district in one process. It authenticates outgoing datagrams and frames,
+ * verifies incoming ones, and provides the pre-shared key for TLS connections.
  *
  * The MAC is HMAC-SHA-256 over the exact bytes, truncated to 132 bits (RFC 2104, section 5). HKDF
  * (RFC 5869) derives one key for MACs and one for connections from a secret. Both depend on the
- * district's name, so that two districts with the same key file cannot take each other's messages.
- * Operators also sign with Ed25519 (RFC 8032): nodes hold the public key, which verifies and cannot
- * sign. The MAC is checked first, because a signature costs fifty times as much to verify and
- * strangers fail at the MAC.
+ * district name, so two districts that share a key file do not accept each other's messages.
+ *
+ * Operators additionally sign with Ed25519 (RFC 8032). Nodes hold only the public key, so they can
+ * verify but not sign. The MAC is checked first, because verifying a signature costs fifty times as
+ * much and senders without the district key already fail the MAC check.
  */
 import {
   createHmac,
@@ -38,30 +39,39 @@ import {
 } from '../protocol/cluster/operator-limits.ts';
 import { grantAtEnd, grantField, readGrant } from './operator-grant.ts';
 
-/** Length of a secret. */
+/** Length of a district secret in bytes. */
 export const SECRET_BYTES = 32;
 
 /**
- * A secret of the district. Exactly one secret in use authenticates outgoing messages; incoming
- * messages may use any of them, so that keys can be rotated.
+ * A district secret. Exactly one secret authenticates outgoing messages. Incoming messages may use
+ * any of the secrets, which allows key rotation.
  */
 export interface DistrictSecret {
   readonly secret: Uint8Array;
   readonly isSealing: boolean;
 }
 
-/** The content of a key file. */
+/** The contents of a key file. */
 export interface KeySet {
   readonly district: readonly DistrictSecret[];
-  /** Verifies signatures of operators. Without it, any node may send operators' commands. */
+  /**
+   * The public key that verifies operator signatures. Without it, any node may send operator
+   * commands.
+   */
   readonly operatorPublic?: KeyObject;
-  /** Signs as an operator, or with a grant as a key of its own with limits. */
+  /**
+   * The private key for signing: the operator key, or a delegated key with limited permissions if
+   * `grant` is set.
+   */
   readonly operatorPrivate?: KeyObject;
-  /** What the operators allow `operatorPrivate` to order (`operator-grant.ts`). */
+  /**
+   * The operator-signed grant that specifies which commands `operatorPrivate` may sign (see
+   * `operator-grant.ts`).
+   */
   readonly grant?: string;
 }
 
-/** Pre-shared keys for connections, by their identity (RFC 8446, section 2.2). */
+/** Pre-shared keys for TLS connections, looked up by PSK identity (RFC 8446, section 2.2). */
 export interface SharedKeys {
   readonly current: { readonly identity: string; readonly psk: Uint8Array };
   of(identity: string): Uint8Array | undefined;
@@ -76,7 +86,7 @@ interface Key {
 const derived = (secret: Uint8Array, info: string, bytes: number): Buffer =>
   Buffer.from(hkdfSync('sha256', secret, Buffer.alloc(0), `greenwave 1 ${info}`, bytes));
 
-/** The public name of a secret. It reveals nothing about the secret. */
+/** Derives the public id of a secret. The id reveals nothing about the secret. */
 export const keyIdOf = (secret: Uint8Array): string =>
   derived(secret, 'id', KEY_ID_CHARS / 2).toString('hex');
 
@@ -98,7 +108,7 @@ export class Keyring implements Seal, SharedKeys {
     [this.#sealing, this.#keys] = this.#derive(set);
   }
 
-  /** Replaces all keys while the node runs. */
+  /** Replaces all keys at runtime. */
   replace(set: KeySet): void {
     [this.#sealing, this.#keys] = this.#derive(set);
     this.#set = set;
@@ -112,14 +122,19 @@ export class Keyring implements Seal, SharedKeys {
     return this.#set.operatorPrivate !== undefined;
   }
 
-  /** What the private key may order, if it is not the operators' own. */
+  /**
+   * The limits on the commands that a delegated key may sign. Undefined if there is no valid grant.
+   */
   get limits(): OperatorLimits | undefined {
     const { grant, operatorPublic } = this.#set;
     if (grant === undefined || !operatorPublic) return undefined;
     return readGrant(grant, operatorPublic)?.limits;
   }
 
-  /** The public name of the operators' key. It reveals nothing about the key. */
+  /**
+   * The operator public key in base64url, which identifies the key without revealing the private
+   * key.
+   */
   get operators(): string | undefined {
     const { operatorPublic } = this.#set;
     return operatorPublic?.export({ format: 'jwk' }).x;
@@ -170,7 +185,10 @@ export class Keyring implements Seal, SharedKeys {
     return this.#author(text);
   }
 
-  /** Who wrote a message whose MAC is valid. */
+  /**
+   * Determines whether a node or an operator wrote a message. The MAC must already have been
+   * verified.
+   */
   #author(text: Buffer): Opened {
     const operator = this.#set.operatorPublic;
     const body = text.length - SIGN_CHARS;
@@ -178,8 +196,8 @@ export class Keyring implements Seal, SharedKeys {
     if (text.compare(signOpening, 0, signOpening.length, body, body + signOpening.length) !== 0) {
       return { by: 'node' };
     }
-    // The same signature could be written as other base64 text, but the MAC covers the text as it
-    // is.
+    // A signature has several valid base64 encodings. This is harmless, because the MAC covers the
+    // exact text.
     const given = text.toString('latin1', body + signOpening.length, text.length - 1);
     const signature = Buffer.from(given, 'base64url');
     const signed = text.subarray(0, body);
@@ -192,17 +210,19 @@ export class Keyring implements Seal, SharedKeys {
     return { by: 'operator', limits: grant.limits };
   }
 
-  /** What the operators allow this key, for whoever checks its signatures of texts. */
+  /** The grant of this key, which verifiers need in order to check its text signatures. */
   get grant(): string | undefined {
     return this.#set.grant;
   }
 
-  /** An operator's signature of a text that is not a message. Throws without the private key. */
+  /**
+   * Signs a text, other than a protocol message, as an operator. Throws if there is no private key.
+   */
   signed(word: string): string {
     return this.#signature(this.#wordBytes(word));
   }
 
-  /** Whether an operator of this district has signed the text. */
+  /** Returns true if `proof` is this district's operator signature of the text. */
   hasSigned(word: string, proof: string): boolean {
     const { operatorPublic } = this.#set;
     const signature = Buffer.from(proof, 'base64url');
@@ -210,8 +230,8 @@ export class Keyring implements Seal, SharedKeys {
   }
 
   /**
-   * Who has signed the text: an operator, or with `grant` a key that operators have limited.
-   * Undefined if it was neither.
+   * Verifies the signature of a text. Returns an empty object for the operator key, the limits for
+   * a delegated key with a valid `grant`, or undefined if verification fails.
    */
   signerOf(word: string, proof: string, grant?: string): { limits?: OperatorLimits } | undefined {
     if (grant === undefined) return this.hasSigned(word, proof) ? {} : undefined;
@@ -222,12 +242,12 @@ export class Keyring implements Seal, SharedKeys {
     return { limits: granted.limits };
   }
 
-  /** Shows that a holder of the district's keys wrote this text, which is not a message. */
+  /** Computes a MAC with the district key over a text other than a protocol message. */
   vouched(word: string): string {
     return sealOf(this.#sealing, this.#wordBytes(word));
   }
 
-  /** Whether a holder of the district's keys wrote the text. */
+  /** Returns true if `proof` is a valid MAC of the text under one of the district's keys. */
   hasVouched(word: string, proof: string): boolean {
     const expected = [...this.#keys.values()].map((key) => sealOf(key, this.#wordBytes(word)));
     const given = Buffer.from(proof);
@@ -236,14 +256,17 @@ export class Keyring implements Seal, SharedKeys {
     );
   }
 
-  /** No message begins like this, so a signature of a text can never pass for one of a message. */
+  /**
+   * Adds a domain separation prefix that no protocol message starts with, so that a text signature
+   * is never valid as a message signature.
+   */
   #wordBytes(word: string): Buffer {
     return Buffer.from(`greenwave word of ${this.#district}\n${word}`);
   }
 
   #signature(text: Buffer): string {
     const { operatorPrivate } = this.#set;
-    if (!operatorPrivate) throw new Error('there is no operator’s key to sign with');
+    if (!operatorPrivate) throw new Error('cannot sign: the operator private key is missing');
     return sign(null, text, operatorPrivate).toString('base64url');
   }
 
@@ -254,12 +277,15 @@ export class Keyring implements Seal, SharedKeys {
       psk: derived(secret, `psk ${this.#district}`, SECRET_BYTES),
     }));
     const [sealing, ...others] = keys.filter((_, place) => district[place]?.isSealing);
-    if (!sealing || others.length > 0) throw new Error('exactly one key of a district must seal');
+    if (!sealing || others.length > 0)
+      throw new Error(
+        'exactly one district key must be marked for authenticating outgoing messages',
+      );
     return [sealing, new Map(keys.map((key) => [key.id, key]))];
   }
 }
 
-/** The authentication field that replaces the closing brace of `text`. */
+/** Builds the MAC field that replaces the closing brace of `text`. */
 const sealOf = ({ id, mac }: Key, text: Uint8Array): string => {
   const tag = createHmac('sha256', mac).update(text).digest('base64url').slice(0, TAG_CHARS);
   return `${SEAL_OPENING}${id}.${tag}${SEAL_CLOSING}`;

@@ -1,83 +1,90 @@
 /**
- * The limits of the transports: how much they queue and how long they wait, each with what it
- * trades. They are not part of the contract, because two nodes may have different limits and still
- * agree.
+ * Queue sizes and timeouts of the transports, each with its trade-off. They are not part of the
+ * cluster configuration, because nodes with different limits can still reach consensus.
  */
 
 /**
- * Bytes queued for one destination. Too low: a snapshot in parts overflows; too high: a peer that
- * does not read costs memory.
+ * Maximum number of bytes queued for one destination. If it is too low, a chunked snapshot
+ * overflows the queue; if it is too high, a peer that stops reading wastes memory.
  */
 export const QUEUE_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * The share of that queue for messages that can be spared. The rest is kept for messages that
- * others wait for.
+ * The part of the send queue that droppable messages may use. The rest is reserved for messages
+ * that peers are waiting for.
  */
 export const QUEUE_SPARE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
 /**
- * Datagrams that were handed to the kernel and have not been sent: those that can be spared, and
- * all. Too low: bursts are cut; too high: a stalled network card costs memory.
+ * Maximum number of datagrams passed to the kernel but not yet sent: one limit for droppable
+ * datagrams and one for all. If they are too low, bursts are truncated; if they are too high, a
+ * stalled network card wastes memory.
  */
 export const SENDING_SPARE_MAX = 2_048;
 export const SENDING_MAX = 8_192;
 
 /**
- * Incoming connections, and as many outgoing ones. A district of hundreds of nodes stays far below.
+ * Maximum number of incoming connections, and separately of outgoing connections. A district with
+ * hundreds of nodes stays well below this limit.
  */
 export const CONNECTIONS_MAX = 1024;
 
 /**
- * Incoming connections from one host. Too low: a district of many nodes on one machine is cut off;
- * too high: one stranger can use up all connections.
+ * Maximum number of incoming connections from one host. If it is too low, many nodes on one machine
+ * cannot all connect; if it is too high, a single attacker can exhaust all connections.
  */
 export const CONNECTIONS_OF_HOST_MAX = 256;
 
-/** How long a connection attempt may take. The first packet may be lost once. */
+/** Timeout for a connection attempt. It allows for one retransmission of the first packet. */
 export const CONNECT_MS_MAX = 1500;
 
-/** How long a stranger may take to prove that it has the key. */
+/** Timeout for the TLS handshake, in which a peer proves that it has the key. */
 export const HANDSHAKE_MS_MAX = 3000;
 
 /**
- * How long a frame may stay unacknowledged before its connection is given up. Too low: a busy peer
- * loses connections; too high: after a healed cut, TCP's own retries delay everything.
+ * Acknowledgement timeout for a frame, after which its connection is closed. If it is too low, a
+ * busy peer loses connections; if it is too high, TCP retransmission backoff delays recovery after
+ * a partition heals.
  */
 export const ANSWER_MS_MAX = 3000;
 
-/** How long a new connection may be silent. Nodes connect only when they have something to send. */
+/**
+ * Timeout for the first frame on a new connection. Nodes connect only when they have something to
+ * send.
+ */
 export const FIRST_FRAME_MS_MAX = 10_000;
 
-/** Acknowledgements queued for a peer that sends frames but does not read. */
+/**
+ * Maximum number of acknowledgement bytes queued for a peer that sends frames but does not read.
+ */
 export const ANSWERS_BYTES_MAX = 65_536;
 
 /**
- * Idle time after which the kernel checks that the other host still exists. Otherwise connections
- * of hosts that vanished would add up.
+ * Idle time before the kernel sends TCP keep-alive probes. Without them, connections from hosts
+ * that have disappeared would accumulate.
  */
 export const KEEP_ALIVE_MS = 30_000;
 
 /**
- * How long `close` waits for queued messages. A longer wait would delay the restart after a clean
- * stop.
+ * Maximum time that `close` waits for queued messages to be sent. A longer wait would delay the
+ * restart after a clean shutdown.
  */
 export const FLUSH_MS_MAX = 300;
 
-/** How often the membership of the multicast group is renewed. */
+/** Interval at which the multicast group membership is renewed. */
 export const REJOIN_MS = 1000;
 
 /**
- * The shortest time between two log lines about the same kind of trouble, if strangers can cause it
- * at will.
+ * Minimum interval between two log messages of the same kind, for errors that untrusted peers can
+ * trigger at will.
  */
 export const TROUBLE_MS_MIN = 10_000;
 
-/** How many TCP ports are tried, counting up from the first. */
+/** Maximum number of consecutive TCP ports that the listener tries to bind. */
 export const PORT_TRIES_MAX = 1000;
 
 /**
- * Requested from the kernel for multicast. The default buffer loses bursts above 20,000 datagrams a
- * second.
+ * Size of the multicast receive buffer requested from the kernel. The default buffer drops bursts
+ * above 20,000 datagrams per second.
  */
 export const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;

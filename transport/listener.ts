@@ -1,7 +1,8 @@
 /**
- * Accepts TCP connections and reads their frames. It acknowledges each frame with a newline, which
- * tells the sender that this node still reads. It trusts nobody: a peer that sends too long a
- * frame, stays silent or opens too many connections is disconnected, and nothing else happens.
+ * Accepts TCP connections and reads frames from them. Each frame is acknowledged with a newline,
+ * which shows the sender that this node is still reading. Peers are untrusted: a peer that sends an
+ * oversized frame, sends nothing or opens too many connections is disconnected, with no effect on
+ * other peers.
  */
 import type { Server, Socket } from 'node:net';
 import { FrameReader } from './frames.ts';
@@ -22,7 +23,7 @@ import { type Address, FRAME_BYTES_MAX } from './transport.ts';
 export interface ListenerOptions {
   /** The host to listen on, and the first port to try. */
   readonly first: Address;
-  /** With keys, only peers that have one are read. */
+  /** Pre-shared keys for TLS. If set, only peers that have one of the keys are accepted. */
   readonly keys: SharedKeys | undefined;
   heard(frame: Uint8Array, host: string): void;
   readonly troubled: ReportTrouble;
@@ -32,11 +33,11 @@ export class Listener {
   readonly address: Address;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** The number of connections of each host. */
+  /** Number of open connections per remote host. */
   readonly #hosts = new Map<string, number>();
   readonly #options: ListenerOptions;
 
-  /** Listens on the first free port. Rejects with the reason when there is none. */
+  /** Listens on the first free port. Rejects if no port can be bound. */
   static async open(options: ListenerOptions): Promise<Listener> {
     const sockets = {
       noDelay: true,
@@ -60,13 +61,23 @@ export class Listener {
     server
       .on('connection', (socket) => this.#admit(socket))
       .on('tlsClientError', (error: Error, socket: Socket) => {
-        const host = socket.remoteAddress ?? 'somebody who is gone';
+        const host = socket.remoteAddress ?? 'an unknown peer';
         // After a handshake timeout the server only reports the error and leaves the socket open.
         socket.destroy();
-        troubled('keyless', `disconnected ${host}: it did not show the key (${codeOf(error)})`);
+        troubled(
+          'keyless',
+          `disconnected ${host}: TLS handshake with the district key failed (${codeOf(error)})`,
+        );
       })
-      .on('drop', () => troubled('full', `refused a connection beyond ${CONNECTIONS_MAX}`))
-      .on('error', (error) => troubled('listener', `accepting connections: ${error.message}`));
+      .on('drop', () =>
+        troubled(
+          'full',
+          `refused a connection: the limit of ${CONNECTIONS_MAX} connections has been reached`,
+        ),
+      )
+      .on('error', (error) =>
+        troubled('listener', `error while accepting connections: ${error.message}`),
+      );
   }
 
   /** Disconnects all peers and stops listening. */
@@ -76,14 +87,14 @@ export class Listener {
     await closed;
   }
 
-  /** Counts a new connection, before its peer has proved that it has a key. */
+  /** Enforces the per-host connection limit on a new connection, before the TLS handshake. */
   #admit(socket: Socket) {
     const host = socket.remoteAddress;
     if (host === undefined) return void socket.destroy(); // Already closed.
     const count = this.#hosts.get(host) ?? 0;
     if (count >= CONNECTIONS_OF_HOST_MAX) {
       socket.destroy();
-      const limit = `its connections are more than ${CONNECTIONS_OF_HOST_MAX}`;
+      const limit = `more than ${CONNECTIONS_OF_HOST_MAX} connections from this address`;
       return this.#options.troubled('many', `disconnected ${host}: ${limit}`);
     }
     this.#hosts.set(host, count + 1);
@@ -105,7 +116,7 @@ export class Listener {
     };
     const reader = new FrameReader();
     const hear = (frame: Uint8Array) => this.#options.heard(frame, host);
-    socket.setTimeout(FIRST_FRAME_MS_MAX, () => refuse('it said nothing'));
+    socket.setTimeout(FIRST_FRAME_MS_MAX, () => refuse('timed out waiting for the first frame'));
     socket
       .on('data', (chunk) => {
         let frames = 0;
@@ -113,17 +124,20 @@ export class Listener {
           frames += 1;
           hear(frame);
         });
-        if (!isReadable) return refuse(`its frame is longer than ${FRAME_BYTES_MAX} bytes`);
+        if (!isReadable) return refuse(`frame exceeds ${FRAME_BYTES_MAX} bytes`);
         if (frames === 0) return;
         socket.setTimeout(0);
-        if (socket.writableLength > ANSWERS_BYTES_MAX) return refuse('it reads no answers');
+        if (socket.writableLength > ANSWERS_BYTES_MAX)
+          return refuse('the peer is not reading acknowledgements');
         if (socket.writable) socket.write('\n'.repeat(frames));
       })
-      .on('error', () => {}); // The peer is gone, and its own side learns of the loss.
+      .on('error', () => {}); // Ignored: the sending side detects and reports the loss.
   }
 }
 
-/** Tries one port after another, because another node on this machine may use the first. */
+/**
+ * Tries consecutive ports, because another node on this machine may already be using the first one.
+ */
 const listen = async (server: Server, { host, port: first }: Address): Promise<Address> => {
   const last = Math.min(first + PORT_TRIES_MAX - 1, 65_535);
   for (let port = first; port <= last; port += 1) {
@@ -131,7 +145,7 @@ const listen = async (server: Server, { host, port: first }: Address): Promise<A
     if (!error) return { host, port };
     if (error.code !== 'EADDRINUSE') throw new Error(explained(error, { host, port }));
   }
-  throw new Error(`every TCP port from ${first} to ${last} on ${host} is taken`);
+  throw new Error(`all TCP ports from ${first} to ${last} on ${host} are in use`);
 };
 
 const listenOn = (server: Server, address: Address) =>

@@ -1,15 +1,18 @@
 /**
- * Limits how often an operator reads about the same kind of trouble, when strangers can cause it. A
- * log that anybody can flood hides what matters.
+ * Rate-limits log messages about errors that untrusted peers can trigger. Otherwise anyone could
+ * flood the log and hide important messages.
  */
 import { TROUBLE_MS_MIN } from './limits.ts';
 
-/** `kind` is one of a few fixed texts; `message` says what happened this time. */
+/**
+ * Logs an error. `kind` is the throttling key and must come from a small fixed set; `message`
+ * describes this occurrence.
+ */
 export type ReportTrouble = (kind: string, message: string) => void;
 
 /**
- * Passes on the first message of each kind, then at most one every `TROUBLE_MS_MIN`, with the
- * number of messages left out. `now` is a monotonic clock.
+ * Creates a logger that passes on the first message of each kind, and then at most one per
+ * `LOG_THROTTLE_INTERVAL_MS`, with a count of the suppressed messages. `now` must be monotonic.
  */
 export const throttleLog = (
   tell: (message: string) => void,
@@ -23,6 +26,6 @@ export const throttleLog = (
       return;
     }
     kinds.set(kind, { toldAt: now(), untold: 0 });
-    tell(before?.untold ? `${message} (and ${before.untold} more since)` : message);
+    tell(before?.untold ? `${message} (${before.untold} similar messages suppressed)` : message);
   };
 };

@@ -1,10 +1,10 @@
 /**
- * Carries frames from one port to another in a memory network as TCP would: in order, without loss,
- * and with the same kinds of failure. A closed port refuses, a dead peer resets, and a cut delays
- * everything until it is repaired or the time is up.
+ * Simulates a TCP connection between two ports of an in-memory network: frames arrive in order and
+ * without loss, and the failure modes match TCP. A closed port refuses the connection, a dead peer
+ * resets it, and a cut link delays all frames until the link is restored or a timeout expires.
  *
- * The order needs no clock: each frame has a timer, and whichever timer fires delivers the first
- * frame of the queue.
+ * Ordering needs no clock: each frame has a timer, and whichever timer fires delivers the frame at
+ * the head of the queue.
  */
 import { QUEUE_BYTES_MAX, QUEUE_SPARE_BYTES_MAX } from './limits.ts';
 import type { Host, Links, Receiver } from './memory-links.ts';
@@ -14,9 +14,12 @@ export interface MemoryConnectionOptions {
   readonly links: Links;
   readonly from: Host;
   readonly to: Address;
-  /** The host at `to`, if there is one. */
+  /** The destination host, or undefined if no host has the address `to`. */
   readonly peer: Host | undefined;
-  /** Called once, possibly during `send`. Nothing that is sent from now on arrives. */
+  /**
+   * Called once when the connection fails or closes, possibly during `send`. Frames sent afterwards
+   * are not delivered.
+   */
   ended(why: Loss): void;
 }
 
@@ -27,14 +30,19 @@ export class MemoryConnection {
   /** The number of frames whose latency has passed. */
   #due = 0;
   /**
-   * The port that accepted the connection. A port that is opened later on the same host gets
-   * nothing from it.
+   * The receiver of the port that accepted the connection. A port opened later on the same host
+   * receives nothing from this connection.
    */
   #receiver: Receiver | undefined;
   #state: 'connecting' | 'established' | 'ended' = 'connecting';
-  /** Why frames that are due have to wait: a packet is being retransmitted, or the link is cut. */
+  /**
+   * The reason why due frames are blocked: a lost packet is being retransmitted, or the link is
+   * cut.
+   */
   #heldBy: 'loss' | 'cut' | undefined;
-  /** Counts repairs of the network. A timeout that began before a repair has no effect. */
+  /**
+   * Number of network repairs so far. A timeout that started before the latest repair is ignored.
+   */
   #repairs = 0;
   #hasTimeout = false;
 
@@ -52,14 +60,19 @@ export class MemoryConnection {
     if (this.#state === 'established') this.#sendFrame();
   }
 
-  /** The sender's process was killed. What its kernel had already sent still arrives. */
+  /**
+   * Handles a crash of the sending process. Frames that its kernel has already sent are still
+   * delivered.
+   */
   senderCrashed() {
     if (this.#state === 'connecting') this.#end('reset');
   }
 
-  /** The peer's port is closed. Its host sends a reset, if the link allows that. */
+  /**
+   * Handles the closing of the peer's port. The peer's host sends a reset if the link allows it.
+   */
   peerClosed() {
-    if (this.#state !== 'established') return; // A connection that is still being made will be refused.
+    if (this.#state !== 'established') return; // A pending connection is refused during its handshake.
     const { links } = this.#options;
     const hear = () => {
       if (this.#canAnswer()) this.#end('reset');
@@ -67,7 +80,10 @@ export class MemoryConnection {
     links.later(hear, links.latencyMs());
   }
 
-  /** Some link was repaired, possibly this one: frames behind a cut are sent again. */
+  /**
+   * Handles the repair of any link in the network. If this link works again, the blocked frames are
+   * retransmitted.
+   */
   linkRepaired() {
     if (!this.#isReached() || !this.#canAnswer()) return;
     this.#repairs += 1;
@@ -120,7 +136,7 @@ export class MemoryConnection {
       const frame = this.#frames.shift()!;
       this.#framesBytes -= frame.length;
       this.#receiver?.heard(frame, from.toOne);
-      // The frame arrived, but its acknowledgement does not come back.
+      // The frame was delivered, but the return link is cut, so its acknowledgement is lost.
       if (!this.#canAnswer()) this.#startTimeout();
     }
   }
@@ -130,7 +146,10 @@ export class MemoryConnection {
     this.#startTimeout();
   }
 
-  /** Starts the timeout after which the peer is unreachable, unless the link is repaired before. */
+  /**
+   * Starts the timeout after which the peer is reported as unreachable, unless the link is repaired
+   * first.
+   */
   #startTimeout() {
     if (this.#hasTimeout) return;
     this.#hasTimeout = true;

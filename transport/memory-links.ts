@@ -1,32 +1,33 @@
 /**
- * Decides whether and when each message of a memory network arrives. All randomness of the network
- * is drawn here, from one seeded source, and only for faults that are switched on.
+ * Decides whether and when each message of an in-memory network arrives. All of the network's
+ * randomness is sampled here, from one seeded generator, and only for faults that are enabled.
  */
 import type { Address, Handlers, Origin } from './transport.ts';
 
-/** The faults of the network. All values but the ratios are in milliseconds. */
+/** The conditions of a simulated network. All values except the ratios are in milliseconds. */
 export interface Faults {
   latencyMsMin: number;
   latencyMsMax: number;
   /**
-   * The share of multicast messages that is lost, and of packets of a connection that is
+   * The fraction of multicast messages that are lost, and of unicast packets that are
    * retransmitted.
    */
   lossRatio: number;
-  /** The share of multicast messages that arrives twice. */
+  /** The fraction of multicast messages that are delivered twice. */
   duplicationRatio: number;
   /**
-   * The share of multicast messages that is late by `reorderMs`, so that later ones overtake them.
+   * The fraction of multicast messages that are delayed by `reorderMs`, so that later messages
+   * overtake them.
    */
   reorderRatio: number;
   reorderMs: number;
-  /** How long the retransmission of a lost packet takes. */
+  /** The delay caused by retransmitting a lost packet. */
   retransmitMs: number;
-  /** How long a connection may be silent before its sender reports the peer as unreachable. */
+  /** The acknowledgement timeout after which the sender reports the peer as unreachable. */
   unreachableMs: number;
 }
 
-/** A quiet local network. */
+/** The default conditions: a local network with low latency and no loss. */
 const noFaults: Readonly<Faults> = Object.freeze({
   latencyMsMin: 0.2,
   latencyMsMax: 1,
@@ -39,45 +40,52 @@ const noFaults: Readonly<Faults> = Object.freeze({
 });
 
 export interface MemoryOptions {
-  /** A random number: at least 0, less than 1. The only source of randomness. */
+  /**
+   * Returns a random number in the range [0, 1). This is the network's only source of randomness.
+   */
   random(): number;
-  /** Calls `fn` once after `ms`, never at once. Equal deadlines fire in the order of the calls. */
+  /**
+   * Calls `fn` once after `ms`, never synchronously. Timers with equal deadlines fire in the order
+   * in which they were scheduled.
+   */
   later(fn: () => void, ms: number): unknown;
   readonly faults?: Partial<Faults>;
 }
 
 /**
- * Receives the messages for one open port. A port that is opened later on the same host has
- * another.
+ * Receives the messages for one open port. A port opened later on the same host has a different
+ * receiver.
  */
 export type Receiver = Pick<Handlers, 'heard'>;
 
-/** A machine on the network. Several ports may be opened on it, one after another. */
+/** A host on the simulated network. It can open several ports over time, but only one at a time. */
 export interface Host {
-  /** Its number in the order in which hosts were first named. All ties are broken by it. */
+  /** The host's index in creation order. It is used to break all ties. */
   readonly place: number;
   readonly address: Address;
-  /** The origins of the messages that it sends, created once. */
+  /** Preallocated `Origin` objects for the multicast and unicast messages that this host sends. */
   readonly toAll: Origin;
   readonly toOne: Origin;
-  /** Two hosts reach each other only when they are on the same side of a partition. */
+  /**
+   * The partition that the host is in. Two hosts can communicate only if they are on the same side.
+   */
   side: number;
-  /** The port that is open on this host now. */
+  /** The receiver of the port that is currently open on this host. */
   receiver: Receiver | undefined;
 }
 
-/** The number of addresses that the network can give to hosts. */
+/** Maximum number of hosts, limited by the size of the simulated address range. */
 export const HOSTS_MAX = 65_536;
-/** Latencies take one of this many values, so that messages can share timers. */
+/** Latencies are quantised to this many values, so that messages can share timers. */
 const LATENCY_STEPS = 8;
 
 export class Links {
   readonly faults: Faults;
   readonly later: MemoryOptions['later'];
   readonly #random: () => number;
-  /** Directions that are cut. */
+  /** The directed links that are cut. */
   readonly #cuts = new Set<number>();
-  /** The extra latency of a direction, in milliseconds. */
+  /** The additional latency of each directed link, in milliseconds. */
   readonly #delays = new Map<number, number>();
 
   constructor({ random, later, faults }: MemoryOptions) {
@@ -104,31 +112,34 @@ export class Links {
     this.#delays.clear();
   }
 
-  /** Whether a message from `from` reaches `to` now. A host always reaches itself. */
+  /**
+   * Returns true if a message from `from` can currently reach `to`. A host can always reach itself.
+   */
   reaches(from: Host, to: Host): boolean {
     if (from === to) return true;
     if (from.side !== to.side) return false;
     return this.#cuts.size === 0 || !this.#cuts.has(direction(from, to));
   }
 
-  /** True with the probability `ratio`. */
+  /** Returns true with probability `ratio`. */
   happens(ratio: number): boolean {
     return ratio > 0 && this.#random() < ratio;
   }
 
-  /** The latency of one packet of a connection. */
+  /** Samples the latency of one unicast packet. */
   latencyMs(): number {
     return this.#latencyMsOf(this.#latencyStep());
   }
 
-  /** The extra latency from `from` to `to`. */
+  /** Returns the additional latency of the link from `from` to `to`. */
   delayMs(from: Host, to: Host | undefined): number {
     return (to && this.#delays.get(direction(from, to))) ?? 0;
   }
 
   /**
-   * Sends a datagram to all `hosts` that `from` reaches now. The ports that are open when it
-   * arrives receive it. A message to five hundred hosts needs only a handful of timers.
+   * Sends a datagram to all `hosts` that `from` can currently reach. It is delivered to the ports
+   * that are open on arrival. Deliveries are batched by latency, so a message to 500 hosts needs
+   * only a few timers.
    */
   carry(bytes: Uint8Array, from: Host, hosts: readonly Host[]) {
     const { lossRatio, duplicationRatio } = this.faults;
@@ -155,7 +166,10 @@ export class Links {
     if (rest.length > 0) this.later(() => rest.forEach(hear), afterMs);
   }
 
-  /** Steps from `LATENCY_STEPS` on are for reordered datagrams. */
+  /**
+   * Adds a host to the batch for a random latency step. Steps of `LATENCY_STEPS` and above hold
+   * reordered datagrams.
+   */
   #put(host: Host, batches: (Host[] | undefined)[]) {
     const isReordered = this.happens(this.faults.reorderRatio);
     const step = this.#latencyStep() + (isReordered ? LATENCY_STEPS : 0);
@@ -177,5 +191,7 @@ export class Links {
   }
 }
 
-/** One number for each direction, because a set of numbers is faster than a set of strings. */
+/**
+ * Encodes a directed link as a number, because a set of numbers is faster than a set of strings.
+ */
 const direction = (from: Host, to: Host): number => from.place * HOSTS_MAX + to.place;

@@ -1,5 +1,6 @@
 /**
- * A node's port on a memory network. It passes datagrams to the links and frames to connections.
+ * A node's port on an in-memory network. It sends datagrams through the simulated links and frames
+ * through simulated connections.
  */
 import { assertDatagram, assertFrame } from './frames.ts';
 import { CONNECTIONS_MAX } from './limits.ts';
@@ -10,11 +11,11 @@ import type { Address, Handlers, Loss, Port } from './transport.ts';
 export interface MemoryPortOptions {
   readonly links: Links;
   readonly host: Host;
-  /** All hosts of the network, this one included. The list grows while the network runs. */
+  /** All hosts of the network, including this one. The list grows as hosts are added. */
   readonly hosts: readonly Host[];
   readonly handlers: Handlers;
   hostAt(address: Address): Host | undefined;
-  /** Called once, when the port is closed or has crashed. */
+  /** Called once, when the port closes or crashes. */
   closed(): void;
 }
 
@@ -45,24 +46,24 @@ export class MemoryPort implements Port {
     connection?.send(bytes, isSpare);
   }
 
-  /** Messages that were sent are already on their way and still arrive. */
+  /** Closes the port. Messages that are already in flight are still delivered. */
   async close(): Promise<void> {
     this.#shut();
   }
 
-  /** Ends the port as a killed process does. */
+  /** Closes the port as if its process had been killed. */
   crash() {
     const connections = [...this.#connections.values()];
     this.#shut();
     for (const connection of connections) connection.senderCrashed();
   }
 
-  /** The port at `address` was closed. */
+  /** Notifies the connection to `address` that the remote port has closed. */
   peerClosed(address: Address) {
     this.#connections.get(keyOf(address))?.peerClosed();
   }
 
-  /** Some link of the network was repaired. */
+  /** Notifies all connections that a link in the network has been repaired. */
   linkRepaired() {
     for (const connection of this.#connections.values()) connection.linkRepaired();
   }
@@ -91,7 +92,7 @@ export class MemoryPort implements Port {
     return connection;
   }
 
-  /** Reports a loss, but never during a send. */
+  /** Reports a lost connection asynchronously, so that the handler never runs during a send. */
   #lose(to: Address, why: Loss): undefined {
     const { links, handlers } = this.#options;
     links.later(() => {

@@ -1,11 +1,10 @@
 /**
- * A network inside one process, for simulated cities and the page. It delays, loses, duplicates,
- * reorders and cuts as configured, and does the same again for the same seed.
+ * An in-process network for simulations and the web UI. It delays, drops, duplicates and reorders
+ * messages and cuts links as configured, and is deterministic for a given seed.
  *
- * Between nodes it behaves as sockets do, so that what a simulation finds holds on a real network:
- * a message to all is a datagram, a message to one node goes over a connection. Both transports
- * pass the same tests. It reads no clock, and ties are broken by the order in which hosts were
- * first named.
+ * It behaves like real sockets, so that simulation results also hold on a real network: a multicast
+ * message is a datagram, and a unicast message uses a connection. Both transports pass the same
+ * tests. It never reads a clock, and it breaks ties by the order in which hosts were created.
  */
 import { assert } from '../protocol/assert.ts';
 import { discoveryDefault } from '../protocol/district/timing.ts';
@@ -16,7 +15,10 @@ import type { Handlers, Port, Transport } from './transport.ts';
 export type { Faults, MemoryOptions } from './memory-links.ts';
 
 export class MemoryNetwork {
-  /** May be changed at any time. Messages that are already on their way are not affected. */
+  /**
+   * The network conditions. They may be changed at any time, which does not affect messages in
+   * flight.
+   */
   readonly faults: Faults;
   readonly #links: Links;
   readonly #hosts: Host[] = [];
@@ -30,8 +32,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * The network from the view of the host `name`. A host has at most one open port. When that is
-   * closed, another may be opened at the same address, as after a restart.
+   * Returns the transport of the host `name`. A host has at most one open port. After that port
+   * closes, a new one can be opened at the same address, as after a restart.
    */
   transport(name: string): Transport {
     const host = this.#host(name);
@@ -39,42 +41,46 @@ export class MemoryNetwork {
   }
 
   /**
-   * Ends the node at `name` as SIGKILL would: its handlers are not called again, and its peers
-   * receive a reset if the host can still reach them. Call `isolate` before to leave them with
-   * silence.
+   * Simulates a SIGKILL of the node on host `name`: its handlers are not called again, and its
+   * peers receive a reset if the host can still reach them. Call `isolate` first to make the peers
+   * time out instead.
    */
   crash(name: string): void {
     this.#ports.get(this.#host(name))?.crash();
   }
 
-  /** Drops all messages from `from` to `to`, until `mend`. The other direction is not affected. */
+  /**
+   * Drops all messages from `from` to `to` until `mend` is called. The opposite direction is not
+   * affected.
+   */
   cut(from: string, to: string): void {
     this.#links.cut(this.#host(from), this.#host(to));
   }
 
   /**
-   * Adds `ms` to the latency from `from` to `to`; 0 removes the extra latency. Unequal latencies in
-   * both directions make clocks seem wrong.
+   * Adds `ms` to the latency from `from` to `to`; 0 removes the additional latency. Asymmetric
+   * latency skews clock offset estimates.
    */
   delay(from: string, to: string, ms: number): void {
     this.#links.delay(this.#host(from), this.#host(to), ms);
   }
 
-  /** Undoes one `cut`. A delay stays. */
+  /** Restores a link that `cut` has cut. Any additional latency remains. */
   mend(from: string, to: string): void {
     this.#links.mend(this.#host(from), this.#host(to));
     this.#reportRepair();
   }
 
-  /** Cuts `name` off from all hosts, also from those that join later. */
+  /** Disconnects the host `name` from all other hosts, including hosts that are added later. */
   isolate(name: string): void {
     const host = this.#host(name);
     host.side = -1 - host.place;
   }
 
   /**
-   * Lets only hosts of the same group reach each other. Hosts that are not named form one more
-   * group. This replaces every earlier partition and isolation; cuts stay.
+   * Partitions the network, so that only hosts in the same group can reach each other. Unlisted
+   * hosts form one additional group. Replaces any earlier partition or isolation, but leaves cut
+   * links in place.
    */
   partition(groups: readonly (readonly string[])[]): void {
     for (const host of this.#hosts) host.side = 0;
@@ -119,7 +125,7 @@ export class MemoryNetwork {
   #addHost(name: string): Host {
     const place = this.#hosts.length;
     assert(place < HOSTS_MAX, 'too many hosts');
-    // Each host runs one node, so the first port of the contract is always free.
+    // Each host runs one node, so the first configured TCP port is always free.
     const address = {
       host: `10.0.${place >> 8}.${place & 255}`,
       port: discoveryDefault.tcpPort,

@@ -1,10 +1,10 @@
 /**
- * Sends to and receives from a UDP multicast group. It survives a pulled cable or a missing
- * interface: it reports the loss once, and joins the group again when the interface is back.
+ * Sends to and receives from a UDP multicast group. It tolerates an unplugged cable or a missing
+ * interface: it reports the outage once, and rejoins the group when the interface returns.
  *
- * The kernel does not report that a membership was lost. So the socket asks to join again every
- * second: the call fails with "already a member", or joins again, or fails because the interface is
- * missing.
+ * The kernel does not report a lost membership, so the socket tries to join again every second.
+ * That call either fails with "already a member", rejoins the group, or fails because the interface
+ * is missing.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { addressList, hostAddresses, SenderFilter } from './host-addresses.ts';
@@ -17,20 +17,18 @@ import {
 } from './limits.ts';
 import type { Address } from './transport.ts';
 
-/** After how many looks at the membership the addresses of the host are read again. */
+/** Number of membership checks between reloads of the host's addresses. */
 const LOOKS_PER_REFRESH = 10;
 
 export interface MulticastOptions {
-  /** The group's address and port. */
+  /** The address and port of the multicast group. */
   readonly group: Address;
   /** The address of the interface to send and receive on. */
   readonly interface: string;
-  /** How many routers a datagram may pass. */
+  /** The time to live (hop limit) of outgoing datagrams. */
   readonly ttl: number;
   heard(bytes: Uint8Array, host: string): void;
-  /**
-   * Called once when the group is lost and once when it works again, never during `open` or `send`.
-   */
+  /** Called once when multicast fails and once when it recovers, never during `open` or `send`. */
   troubled(message: string): void;
 }
 
@@ -40,8 +38,8 @@ export class Multicast {
   #looks = 0;
   #socket: Socket | undefined;
   /**
-   * In `rejoined`, the recovery is not reported yet: a send has to succeed first, or a bad
-   * interface would cause a message every second.
+   * In the `rejoined` state, recovery has not been reported yet. A send must succeed first, because
+   * a faulty interface would otherwise log a message every second.
    */
   #state: 'joined' | 'lost' | 'rejoined' | 'closed' = 'joined';
   #watching: NodeJS.Timeout | undefined;
@@ -49,8 +47,8 @@ export class Multicast {
   #idle = () => {};
 
   /**
-   * Rejects when the port cannot be bound. A missing interface is only reported, because it may
-   * come back.
+   * Binds the socket and joins the group. Rejects if the port cannot be bound. A missing interface
+   * is only reported, because it may appear later.
    */
   static async open(options: MulticastOptions): Promise<Multicast> {
     const multicast = new Multicast(options);
@@ -69,7 +67,10 @@ export class Multicast {
     this.#senders = new SenderFilter(options.interface);
   }
 
-  /** Best effort: what cannot be sent is dropped, messages that can be spared first. */
+  /**
+   * Sends a datagram on a best-effort basis. Under backpressure, droppable messages are discarded
+   * first.
+   */
   send(bytes: Uint8Array, isSpare = false) {
     const { group } = this.#options;
     if (!this.#socket || this.#sending >= (isSpare ? SENDING_SPARE_MAX : SENDING_MAX)) return;
@@ -77,7 +78,7 @@ export class Multicast {
     this.#socket.send(bytes, group.port, group.host, this.#sent);
   }
 
-  /** Waits a moment for pending sends, then leaves the group. */
+  /** Waits briefly for pending sends, then leaves the group. */
   async close(): Promise<void> {
     this.#state = 'closed';
     clearTimeout(this.#watching);
@@ -93,14 +94,14 @@ export class Multicast {
     this.#unbind();
   }
 
-  /** One callback for all sends, so that a send creates no closure. */
+  /** A completion callback shared by all sends, to avoid allocating a closure per send. */
   readonly #sent = (error: NodeJS.ErrnoException | null) => {
     this.#sending -= 1;
     if (this.#sending === 0) this.#idle();
     if (error && error.code !== 'ENOBUFS') return this.#lose(error);
     if (this.#state !== 'rejoined') return;
     this.#state = 'joined';
-    this.#report('works again');
+    this.#report('has recovered');
   };
 
   async #watch() {
@@ -129,7 +130,7 @@ export class Multicast {
     if (was === 'closed') return;
     this.#state = 'lost';
     if (was !== 'joined') return;
-    this.#report(`is lost (${this.#causeOf(error)}); it is tried again every ${REJOIN_MS} ms`);
+    this.#report(`failed (${this.#causeOf(error)}); retrying every ${REJOIN_MS} ms`);
   }
 
   #causeOf(error: unknown): string {
@@ -137,7 +138,10 @@ export class Multicast {
     const here = hostAddresses();
     const { interface: own } = this.#options;
     if (here.some(({ address }) => address === own) || own.startsWith('127.')) return reason;
-    return `${reason}; no interface that is up has the address ${own}, this host has ${addressList(here)}: check the cable, and if the address has changed, start with the new one (--interface)`;
+    return (
+      `${reason}; no active interface has the address ${own} (this host has ${addressList(here)}): ` +
+      'check the cable, or restart with --interface if the address has changed'
+    );
   }
 
   #report(what: string) {
@@ -147,7 +151,8 @@ export class Multicast {
 
   async #bind() {
     const { group, heard } = this.#options;
-    // An IP address needs no look-up, and without one a send reaches the kernel before it returns.
+    // Skip the DNS lookup, which an IP address does not need, so that `send` reaches the kernel
+    // synchronously.
     const socket = createSocket({
       type: 'udp4',
       reuseAddr: true,
@@ -168,20 +173,23 @@ export class Multicast {
     this.#socket = socket;
   }
 
-  /** May be called repeatedly. While the membership is in place it changes nothing. */
+  /**
+   * Joins the multicast group. It is idempotent, so it has no effect if the socket is already a
+   * member.
+   */
   #join() {
     const socket = this.#socket;
-    if (!socket) throw new Error('no socket');
+    if (!socket) throw new Error('the multicast socket is not open');
     const { group, interface: from, ttl } = this.#options;
     socket.setMulticastTTL(ttl);
     socket.setMulticastLoopback(true);
     try {
       socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES);
-    } catch {} // Some kernels refuse. Bursts are then lost, which repetition repairs.
+    } catch {} // Some kernels reject this size. Bursts may then be dropped, and retransmissions recover them.
     try {
       socket.addMembership(group.host, from);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error; // Already a member.
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error; // EADDRINUSE: already a member.
     }
     socket.setMulticastInterface(from);
   }
@@ -193,8 +201,8 @@ export class Multicast {
 }
 
 /**
- * A socket that is bound to the group's address receives only the group's datagrams. Windows does
- * not support that.
+ * Returns the address to bind to. A socket bound to the group address receives only that group's
+ * datagrams, but Windows does not support this.
  */
 const bindAddress = ({ host }: Address): string =>
   process.platform === 'win32' ? '0.0.0.0' : host;

@@ -1,9 +1,11 @@
 /**
- * Grants: what an operator has signed for another key, with the limits of that key. The grant
- * travels in every message that the other key signs, so that nodes need not know of it before.
+ * Operator grants. A grant is a certificate, signed with the operator key, that delegates limited
+ * permissions to another key. It is attached to every message that the delegated key signs, so
+ * nodes need no prior knowledge of that key.
  *
- * Rejected: a list of keys at every node. It would have to be copied to all of them for each new
- * gateway, and a node without the newest list would refuse what others accept.
+ * A list of keys on every node was rejected as an alternative: it would have to be redistributed
+ * for each new gateway, and a node with an outdated list would reject commands that other nodes
+ * accept.
  */
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { type OperatorLimits, operatorLimitsSchema } from '../protocol/cluster/operator-limits.ts';
@@ -17,21 +19,30 @@ const grantSchema = Type.Object(
 const check = schemaCheck(grantSchema);
 
 export interface Grant {
-  /** Verifies what the other key signs. */
+  /** The public key that verifies signatures of the delegated key. */
   readonly key: KeyObject;
   readonly limits: OperatorLimits;
 }
 
-/** Neither a message nor a word of an operator begins like this, so no signature fits two of them. */
+/**
+ * Adds a domain separation prefix that no message or signed operator text starts with, so that a
+ * grant signature is not valid for anything else.
+ */
 const bytesOf = (content: string): Buffer => Buffer.from(`greenwave grant\n${content}`);
 
-/** Lets the other key order within its limits. `key` is the public one, as in key files. */
+/**
+ * Creates a signed grant that lets a delegated key issue commands within `limits`. `key` is the
+ * public key, encoded as in key files.
+ */
 export const newGrant = (operatorPrivate: KeyObject, grant: Static<typeof grantSchema>): string => {
   const content = Buffer.from(JSON.stringify(grant)).toString('base64url');
   return `${content}.${sign(null, bytesOf(content), operatorPrivate).toString('base64url')}`;
 };
 
-/** The grant in this text, unless it is malformed or not signed by the operators. */
+/**
+ * Verifies and parses a grant. Returns undefined if it is malformed or not signed with the operator
+ * key.
+ */
 export const readGrant = (text: string, operatorPublic: KeyObject): Grant | undefined => {
   const [content = '', signature = ''] = text.split('.');
   if (!verify(null, bytesOf(content), operatorPublic, Buffer.from(signature, 'base64url'))) {
@@ -46,12 +57,18 @@ export const readGrant = (text: string, operatorPublic: KeyObject): Grant | unde
 
 const OPENING = ',"grant":"';
 
-/** The grant as the last field of a message without its closing brace. */
+/**
+ * Formats the grant as a JSON field, to be appended to a message whose closing brace has been
+ * removed.
+ */
 export const grantField = (text: string): string => `${OPENING}${text}"`;
 
-/** The grant at the end of such a message, if it has one. It may be forged. */
+/**
+ * Extracts the trailing grant field of a message, if it has one. The grant is not verified and may
+ * be forged.
+ */
 export const grantAtEnd = (message: Buffer): string | undefined => {
-  // Other messages end with the brace of their payload.
+  // A message without a grant ends with the closing brace of its payload instead of a quote.
   if (message.at(-1) !== 0x22) return undefined;
   const at = message.lastIndexOf(OPENING);
   return at < 0 ? undefined : message.toString('latin1', at + OPENING.length, message.length - 1);

@@ -1,16 +1,16 @@
 /**
- * Limits how fast a node reconnects to a peer that ends each connection before it has acknowledged
- * anything, such as a peer with another key or an attacker. The first losses in a row are reported
- * at once, because the failure detector depends on them; later ones after a growing delay. The node
- * does not reconnect before the loss is reported.
+ * Limits the rate of reconnection to a peer that closes every connection before acknowledging a
+ * frame, such as a peer with a different key or an attacker. The first few consecutive failures are
+ * reported immediately, because the failure detector depends on them. Later failures are reported
+ * with exponential backoff, and the node does not reconnect until the failure has been reported.
  */
 import { CONNECTIONS_MAX } from './limits.ts';
 
-/** Losses in a row that are reported at once. */
+/** Number of consecutive connection failures that are reported without delay. */
 const REPORTED_AT_ONCE = 3;
 const DELAY_MS_MIN = 50;
 const DELAY_MS_MAX = 1_000;
-/** Losses that are farther apart than this are not in a row. */
+/** Failures that are further apart than this do not count as consecutive. */
 const STREAK_MS = 10_000;
 
 interface LossStreak {
@@ -22,7 +22,7 @@ export class ReconnectBackoff {
   readonly #streaks = new Map<string, LossStreak>();
 
   /**
-   * How long to wait after the end of a connection before its loss is reported, in milliseconds.
+   * Returns how long to wait after a connection closes before reporting its loss, in milliseconds.
    */
   reportDelayMs(key: string, wasAnswered: boolean, nowMs: number): number {
     const row = this.#streaks.get(key);

@@ -1,11 +1,11 @@
 /**
- * Encrypts the TCP connections of a district with keys. It uses TLS 1.3 with a pre-shared key and
- * an ephemeral key exchange (RFC 8446, section 2.2). So neither certificates nor a correct clock
- * are needed, and recorded traffic stays secret when a key leaks later.
+ * Encrypts the TCP connections of a district that has keys. It uses TLS 1.3 with a pre-shared key
+ * and an ephemeral key exchange (RFC 8446, section 2.2). This needs neither certificates nor a
+ * correct clock, and provides forward secrecy if a key leaks later.
  *
- * Node offers OpenSSL's older callback for pre-shared keys, which in TLS 1.3 supports the hash
- * SHA-256 only. So there is one cipher suite, TLS_AES_128_GCM_SHA256, and nothing weaker is offered
- * or accepted.
+ * Node.js exposes only OpenSSL's older PSK callback, which supports only SHA-256 in TLS 1.3. The
+ * single cipher suite is therefore TLS_AES_128_GCM_SHA256, and no weaker suite is offered or
+ * accepted.
  */
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
@@ -19,15 +19,15 @@ const suite = {
 } as const;
 
 /**
- * Runs TLS over a socket that is connecting. The event 'secureConnect' means that the peer has the
- * key too.
+ * Wraps a connecting socket in TLS. The `secureConnect` event confirms that the peer also has the
+ * key.
  */
 export const wrapInTls = (socket: Socket, keys: SharedKeys): TLSSocket =>
   connect({
     ...suite,
     socket,
     pskCallback: () => keys.current,
-    // Every peer that has the key belongs to the district; there is no host name to compare.
+    // Any peer that has the key belongs to the district, so there is no host name to verify.
     checkServerIdentity: () => undefined,
   });
 
@@ -38,8 +38,8 @@ export interface ServerOptions {
 }
 
 /**
- * Creates a server that calls `joined` with each socket that may be read: with keys, after the
- * handshake; without keys, at once.
+ * Creates a TCP server that calls `onConnection` for each accepted socket: after the TLS handshake
+ * if keys are configured, otherwise immediately.
  */
 export const createTcpServer = (
   options: ServerOptions,

@@ -1,15 +1,15 @@
 /**
- * The interface between Greenwave and a network. Messages to all nodes are sent with best effort
- * and in no order; messages to one node arrive in order while the connection lasts. Transports
- * never look at the content of the bytes.
+ * The interface between Greenwave and a network. Multicast messages are best-effort and unordered;
+ * unicast messages arrive in order for the lifetime of a connection. Transports never inspect the
+ * payload.
  *
- * Bytes are passed on without a copy. So a sender must not change them afterwards, and a receiver
- * must neither change nor keep them, because other receivers may get the same bytes.
+ * Buffers are passed without copying. A sender must not modify a buffer after sending it, and a
+ * receiver must neither modify nor retain one, because other receivers may share it.
  */
 
 /**
- * Where a node accepts messages for itself alone. `host` is an IP address and never a name, so that
- * nothing waits for a name service.
+ * The address at which a node accepts unicast messages. `host` is always an IP address, never a
+ * host name, so that sending never waits for DNS.
  */
 export interface Address {
   readonly host: string;
@@ -17,8 +17,8 @@ export interface Address {
 }
 
 /**
- * How bytes arrived: `all` is multicast, `one` is a message for this node alone. `host` is the
- * sender's address.
+ * The origin of a received message. `via` is `all` for multicast and `one` for unicast. `host` is
+ * the sender's IP address.
  */
 export interface Origin {
   readonly via: 'all' | 'one';
@@ -26,58 +26,90 @@ export interface Origin {
 }
 
 /**
- * Why a message to one node was not delivered. `reset`: the peer's process ended or closed the
- * connection; `refused`: its host answers, but no process listens there; `unreachable`: silence or
- * no route; `overflow`: the queue for it is full.
+ * The reason why a unicast message was not delivered.
+ *
+ * - `reset`: the peer's process exited or closed the connection.
+ * - `refused`: the peer's host responded, but no process is listening on the port.
+ * - `unreachable`: the peer timed out, or there is no route to it.
+ * - `overflow`: the send queue for the peer is full.
  */
 export type Loss = 'reset' | 'refused' | 'unreachable' | 'overflow';
 
-/** The callbacks of a port. None is called during `open` or a send, nor after `close`. */
+/** The callbacks of a port. They are never called during `open` or a send, or after `close`. */
 export interface Handlers {
-  /** Called once for each message that arrives. */
+  /**
+   * Called once for each received message.
+   *
+   * @param bytes - The message. The handler must not modify or retain the buffer.
+   * @param origin - The sender's address and the delivery method.
+   */
   heard(bytes: Uint8Array, origin: Origin): void;
   /**
-   * A connection to `to` was lost or could not be made. The messages queued for it are dropped. The
-   * next send connects again.
+   * Called when a connection is lost or cannot be established. The messages queued for that peer
+   * are dropped, and the next send reconnects.
+   *
+   * @param to - The peer's address.
+   * @param reason - The cause of the failure.
    */
   lost(to: Address, why: Loss): void;
-  /** Something that an operator should know: a socket failed and is being opened again. */
+  /**
+   * Called with a diagnostic message for the operator, for example when a socket has failed and is
+   * being reopened.
+   *
+   * @param message - A human-readable description.
+   */
   troubled(message: string): void;
 }
 
-/** A network that a node can join. */
+/**
+ * A network that a node can join. Use `udpTcp`, or implement this interface for another kind of
+ * network.
+ */
 export interface Transport {
-  /** Joins the network. Rejects with a clear message when that is impossible. */
+  /**
+   * Joins the network.
+   *
+   * @param handlers - The callbacks for received messages, lost connections and errors.
+   * @returns The open port. The promise rejects with a descriptive error if the network cannot be
+   * joined.
+   */
   open(handlers: Handlers): Promise<Port>;
 }
 
 /**
- * A node's connection to the network. Losses are reported through the handlers. The sends throw
- * only assertion errors, for messages that no node may send.
+ * A node's endpoint on the network. Delivery failures are reported through the handlers. The send
+ * methods throw only assertion errors, for invalid messages.
  */
 export interface Port {
-  /** Where this node listens; the address that it announces. */
+  /** The address at which this node listens, and which it announces to its peers. */
   readonly address: Address;
   /**
-   * Sends to all nodes of the network, possibly including this one. At most `DATAGRAM_BYTES_MAX`.
-   * Messages with `isSpare` are dropped first when there are more than the network takes; that is
-   * not reported.
+   * Multicasts a message to all nodes on the network, possibly including this one.
+   *
+   * @param bytes - The message, at most `DATAGRAM_BYTES_MAX` (1,400) bytes long.
+   * @param isDroppable - If true, the message is among the first to be dropped under congestion.
+   * Such drops are not reported.
    */
   sendAll(bytes: Uint8Array, isSpare?: boolean): void;
   /**
-   * Sends to one node and connects if necessary. At most `FRAME_BYTES_MAX` and without a newline,
-   * because a newline ends a frame. A loss is reported through `lost`, except when a message with
-   * `isSpare` was dropped in favour of others.
+   * Sends a message to one node, connecting first if necessary. Delivery failures are reported
+   * through `lost`.
+   *
+   * @param to - The peer's address.
+   * @param bytes - The message, at most `FRAME_BYTES_MAX` (256 KiB) long. It must not contain a
+   * newline, which is the frame delimiter.
+   * @param isDroppable - If true, the message may be dropped without notice to leave room for other
+   * messages.
    */
   sendOne(to: Address, bytes: Uint8Array, isSpare?: boolean): void;
-  /** Sends what is queued, for a short time at most, then closes every socket. */
+  /** Flushes the queued messages, subject to a short timeout, and then closes all sockets. */
   close(): Promise<void>;
 }
 
-/** A datagram that fits an Ethernet frame and leaves room for the headers of tunnels. */
+/** Maximum size of a datagram. It fits in an Ethernet frame with room for tunnel headers. */
 export const DATAGRAM_BYTES_MAX = 1400;
 /**
- * A message to one node. It has room for the description of a large intersection or a part of a
- * snapshot.
+ * Maximum size of a unicast message. It is large enough for the description of a large intersection
+ * or one chunk of a snapshot.
  */
 export const FRAME_BYTES_MAX = 262_144;

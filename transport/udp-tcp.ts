@@ -1,6 +1,6 @@
 /**
  * The transport for real networks: UDP multicast for messages to all nodes, and one TCP connection
- * to each peer for messages to it alone. It turns the events of sockets into the three callbacks of
+ * per peer for unicast messages. It translates socket events into the three callbacks of
  * `Handlers`.
  */
 import type { Discovery } from '../protocol/district/timing.ts';
@@ -14,31 +14,43 @@ import { Multicast } from './multicast.ts';
 import { ReconnectBackoff } from './reconnect-backoff.ts';
 import type { Address, Handlers, Loss, Origin, Port, Transport } from './transport.ts';
 
-/** Which network to use, and how. */
+/** Options for {@link udpTcp}. */
 export interface UdpTcpOptions {
   readonly discovery: Discovery;
   /**
-   * The IPv4 address of the interface to use. The default is loopback, so that nothing leaves the
-   * machine by accident.
+   * The IPv4 address of the network interface to use. Defaults to loopback, so that no traffic
+   * leaves the host by accident.
    */
   readonly interface?: string;
-  /** How many routers a multicast datagram may pass, plus one. */
+  /**
+   * The multicast time to live: the number of routers that a datagram may cross, plus one. Defaults
+   * to 1.
+   */
   readonly ttl?: number;
-  /** The first TCP port to try, if it is not the one of the contract. */
+  /** The first TCP port to try. Defaults to `discovery.tcpPort`. */
   readonly tcpPort?: number;
   /**
-   * With keys, connections are encrypted and both ends need a key. Datagrams are authenticated by
-   * the caller, not here.
+   * Pre-shared keys for TLS. If set, connections are encrypted and both ends need a key. Datagrams
+   * are authenticated by the caller, not by this transport.
    */
   readonly keys?: SharedKeys | undefined;
 }
 
-/** A transport over the network of one interface. Each call of `open` creates a node of its own. */
+/**
+ * Creates a transport that uses UDP multicast and TCP on one network interface.
+ *
+ * @param options - The discovery address, the network interface and optional TLS keys.
+ * @returns A transport. Each call to its `open` method creates an independent port for one node.
+ * @example
+ * ```ts
+ * const transport = udpTcp({ discovery: discoveryDefault, interface: '10.0.0.1' });
+ * ```
+ */
 export const udpTcp = (options: UdpTcpOptions): Transport => ({
   open: (handlers) => UdpTcpPort.open(options, handlers),
 });
 
-/** How a connection ended. */
+/** The reason why a connection closed, and whether the peer acknowledged any frame on it. */
 interface End {
   readonly why: Loss;
   readonly wasAnswered: boolean;
@@ -58,7 +70,10 @@ class UdpTcpPort implements Port {
   readonly #keys: SharedKeys | undefined;
   readonly #connections = new Map<string, Connection>();
   readonly #backoff = new ReconnectBackoff();
-  /** Peers that get nothing for a while, because connections to them keep failing. */
+  /**
+   * The backoff timers of peers whose connections keep failing. Nothing is sent to these peers
+   * until their timer fires.
+   */
   readonly #paused = new Map<string, NodeJS.Timeout>();
 
   static async open(options: UdpTcpOptions, handlers: Handlers): Promise<Port> {
@@ -120,7 +135,8 @@ class UdpTcpPort implements Port {
     ]);
     await Promise.race([flushed, elapsed(FLUSH_MS_MAX)]);
     for (const connection of connections) connection.drop();
-    // When a TLS connection is reset while it sends, Node 20 may never report its end.
+    // Wait with a timeout: Node.js 20 may never emit `close` for a TLS connection that is reset
+    // during a write.
     await Promise.race([flushed, elapsed(FLUSH_MS_MAX)]);
   }
 
@@ -144,7 +160,7 @@ class UdpTcpPort implements Port {
       this.#lose(to, why);
       return;
     }
-    // Messages that are sent in the meantime are lost too.
+    // Messages sent to this peer during the backoff are also dropped.
     const told = () => {
       this.#paused.delete(key);
       this.#lose(to, why);
@@ -152,13 +168,15 @@ class UdpTcpPort implements Port {
     this.#paused.set(key, setTimeout(told, restMs));
   }
 
-  /** Reports a loss, but never during a send. */
+  /** Reports a lost connection asynchronously, so that the handler never runs during a send. */
   #lose(to: Address, why: Loss): undefined {
     queueMicrotask(() => this.#handlers.lost(to, why));
   }
 }
 
-/** Handlers that are not called before `open` is done, nor after `close` has begun. */
+/**
+ * Wraps the handlers so that they are not called before `open` completes or after `close` begins.
+ */
 class GatedHandlers implements Handlers {
   isOpen = false;
   readonly #handlers: Handlers;
