@@ -175,7 +175,10 @@ const unlawfulSpan = (group: Group, spans: readonly Span[]): string | undefined 
     if (!isGreen(span.lamp)) continue;
     if (!isGreen(spans[k - 1]?.lamp ?? 'red')) greenFromMs = span.fromMs;
     if (next?.lamp === 'amber' && span.untilMs - greenFromMs < minGreenMs - TOLERANCE_MS) {
-      return `green ${during({ ...span, fromMs: greenFromMs })} is shorter than the minimum of ${ms(minGreenMs)}`;
+      return (
+        `green ${during({ ...span, fromMs: greenFromMs })} is shorter than ` +
+        `the minimum of ${ms(minGreenMs)}`
+      );
     }
   }
   return undefined;

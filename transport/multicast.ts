@@ -185,11 +185,14 @@ export class Multicast {
     socket.setMulticastLoopback(true);
     try {
       socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES);
-    } catch {} // Some kernels reject this size. Bursts may then be dropped, and retransmissions recover them.
+    } catch {
+      // Some kernels reject this buffer size. Bursts may then be dropped and have to be resent.
+    }
     try {
       socket.addMembership(group.host, from);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error; // EADDRINUSE: already a member.
+      // EADDRINUSE means that the socket is already a member of the group.
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
     }
     socket.setMulticastInterface(from);
   }
