@@ -1,6 +1,7 @@
 /**
- * One node: starts its effects and its machines, and goes to fail-safe when any of them fails. Only
- * this machine knows the others; they communicate through events alone.
+ * The root machine of a node: starts the effect actors and the child machines, and enters fail-safe
+ * if any of them fails. Only this file imports the child machines; they communicate with each other
+ * solely through events.
  */
 import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
@@ -31,7 +32,7 @@ import { phasesMachine } from './signal-control/phases.ts';
 import type { Stored } from './stored-state.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
 
-/** The machines of a node, in the order in which they receive an event. */
+/** The child machines of a node by name, in the order in which they receive each event. */
 export const concerns = {
   contract: contractMachine,
   membership: membershipMachine,
@@ -54,44 +55,65 @@ export const concerns = {
   witness: witnessMachine,
 } as const;
 
-/** A node's machines by name: `concerns`, or copies of them. */
+/** A node's child machines by name: `concerns`, or modified copies of those machines. */
 export type NodeMachines = typeof concerns;
 
-/** What a node gets at its start. */
+/** Input of `nodeMachine`: the node's identity, configuration and persisted state. */
 export interface NodeInput {
   readonly id: string;
-  /** Grows with every start of this node. */
+  /** Incarnation number, which increases with every start of this node. */
   readonly incarnation: number;
-  /** How often this process has restarted with a higher incarnation than one that others knew. */
+  /**
+   * Number of times that this process has restarted the node because a higher incarnation was
+   * reported.
+   */
   readonly outbids: number;
-  /** The id of the store. A node that has lost its disk is another voter. */
+  /**
+   * Id of the node's store. A node that has lost its disk gets a new store id and counts as a
+   * different voter.
+   */
   readonly store: string;
   readonly district: string;
   /**
-   * The contract by which it starts: the one its cluster agreed on, if the store has it, or else
-   * that of its file.
+   * The cluster configuration to start with: the one in the store if there is one, otherwise the
+   * one in the district file.
    */
   readonly contract: Contract;
+  /** Timing parameters from the district file. */
   readonly filed: Timing;
+  /** Oldest and newest protocol version that the node supports. */
   readonly versions: readonly [number, number];
+  /** Expected number of nodes at cluster bootstrap. */
   readonly expect: number;
+  /** True if the node follows the cluster without becoming a member. */
   readonly isObserver: boolean;
   readonly intersection: Intersection | null;
-  /** The streets to and from its intersection. One that leads over a border names the `district`. */
+  /**
+   * The streets to and from the node's intersection. A link that crosses a district border has a
+   * `district` field.
+   */
   readonly links: readonly Link[];
+  /** Signal plans from the district file. */
   readonly filedPlans: readonly FiledPlan[];
-  /** How long people can force a sensor or an input. */
+  /** Maximum duration for which an operator can force a sensor or an input, in milliseconds. */
   readonly forcedMsMax?: number;
+  /** State loaded from the node's store. */
   readonly stored: Stored;
 }
 
-/** An effect that was not provided is an error at start; it must never be silently ignored. */
+/**
+ * Creates a placeholder for an effect actor. It throws on start, so that a missing effect is never
+ * silently ignored.
+ */
 const notProvided = <Input = NonReducibleUnknown>(name: string) =>
   fromCallback<BusEvent, Input>(() => {
     throw new Error(`the effect ${name} is not provided`);
   });
 
-/** Why a node fails: the reason in the event, or the error that one of its actors threw. */
+/**
+ * Returns the reason for a node failure: the event's `reason`, or the error that a child actor
+ * threw.
+ */
 const reasonOf = (event: { readonly type: string }): string => {
   const { reason, error } = event as { reason?: string; error?: unknown };
   return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
@@ -101,6 +123,11 @@ const self = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contr
 const place = ({ id, intersection }: NodeInput) => ({ id, intersection });
 const streets = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
+/**
+ * The root machine of a node. Invokes the child machines in `concerns` and the effect actors `bus`,
+ * `clock`, `storage`, `wire`, `lamps` and `sensors`, which must be supplied with `provide`. If any
+ * actor fails, it emits `node.failed` and enters `failSafe`. Send `node.stop` to stop the node.
+ */
 export const nodeMachine = setup({
   types: {} as {
     input: NodeInput;
@@ -129,7 +156,8 @@ export const nodeMachine = setup({
   initial: 'running',
   states: {
     running: {
-      // The bus comes first, so that it receives what the others emit while they start.
+      // The event bus starts first, so that it receives the events that the other actors emit
+      // during start-up.
       invoke: [
         { src: 'bus', systemId: 'bus' },
         { src: 'clock', systemId: 'clock' },
@@ -199,7 +227,8 @@ export const nodeMachine = setup({
           input: ({ context }) => ({
             ...self(context),
             intersection: context.intersection,
-            // Plans are made for the district alone, so borders do not belong in its log.
+            // Plans cover only this district, so links that cross its border are not written to the
+            // log.
             links: context.links.filter((link) => !('district' in link)),
             isObserver: context.isObserver,
           }),
@@ -252,9 +281,10 @@ export const nodeMachine = setup({
           }),
         },
         { src: 'witness', systemId: 'witness', input: ({ context }) => place(context) },
-        // After every machine that receives readings.
+        // The sensors start after every machine that consumes their readings.
         { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },
-        // The wire comes last, because it lets messages in.
+        // The network actor (`wire`) starts last, because it begins delivering messages
+        // immediately.
         { src: 'wire', systemId: 'wire', input: ({ context }) => context },
       ],
       on: {
@@ -264,8 +294,8 @@ export const nodeMachine = setup({
       },
     },
     /**
-     * Nothing commands the lamps any more. The lamp driver ends its sequence in red and then
-     * flashes.
+     * The node sends no more lamp commands. The lamp driver finishes its current sequence in red
+     * and then switches to flashing.
      */
     failSafe: {
       on: {

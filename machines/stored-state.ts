@@ -1,19 +1,22 @@
-/** What a node finds in its store when it starts. */
+/** The persisted state that a node loads from its store on start-up. */
 import type { Voter } from '../protocol/cluster/log-commands.ts';
 import type { ContractState } from '../protocol/cluster/timing-change.ts';
 import type { StoredLog } from './consensus/replica-state.ts';
 import type { StoredBallot } from './membership/genesis-ballot.ts';
 
-/** Everything that a node must not forget. */
+/** All state that must survive a node restart. */
 export interface Stored {
   readonly group: { readonly group: string; readonly voters: readonly Voter[] } | null;
   readonly ballot: StoredBallot | null;
   /**
-   * The cluster in which this node has settled: no right of way of another cluster can affect it
-   * any more.
+   * The cluster in which this node has settled, meaning that no right of way from another cluster
+   * can still affect it.
    */
   readonly settled: { readonly group: string } | null;
-  /** The contract in force in a cluster that has changed it, as far as this node knows. */
+  /**
+   * The latest cluster configuration known to this node, or null if the cluster has never changed
+   * its configuration.
+   */
   readonly contract: { readonly group: string; readonly contract: ContractState } | null;
   readonly vote: { readonly term: number; readonly votedFor: string | null };
   readonly log: StoredLog;

@@ -1,13 +1,17 @@
 /**
- * Maps as plain objects, because a machine's context is plain JSON. Keys are names from other
- * nodes, so a lookup ignores inherited properties (`constructor` is a legal node id).
+ * Immutable maps built from plain objects and arrays, because a machine's context must be plain
+ * JSON. Keys are names received from other nodes, so lookups ignore inherited properties
+ * (`constructor` is a valid node id).
  */
 
-/** The value of `key`; undefined if there is none. */
+/** Returns the map's own value for `key`, or undefined if the key is absent. */
 export const lookUp = <V>(map: Readonly<Record<string, V>>, key: string): V | undefined =>
   Object.hasOwn(map, key) ? map[key] : undefined;
 
-/** A copy with this value. Replacing one takes a fraction of the time of a computed key. */
+/**
+ * Returns a copy of the map with `key` set to `value`. An existing key is overwritten by
+ * assignment, which is several times faster than an object literal with a computed key.
+ */
 export const withKey = <V>(
   map: Readonly<Record<string, V>>,
   key: string,
@@ -19,21 +23,28 @@ export const withKey = <V>(
   return copy;
 };
 
-/** A copy without `key`. */
+/** Returns a copy of the map without `key`. */
 export const withoutKey = <V>(map: Readonly<Record<string, V>>, key: string): Record<string, V> =>
   Object.fromEntries(Object.entries(map).filter(([name]) => name !== key));
 
-/** The keys in sorted order, the only one in which a machine may go through a map. */
+/**
+ * Returns the keys in sorted order. Machines must iterate over maps in this order to be
+ * deterministic.
+ */
 export const sortedKeys = (map: Readonly<Record<string, unknown>>): string[] =>
   Object.keys(map).sort();
 
 /**
- * A large map, as pairs sorted by key. Copying an object with hundreds of keys builds a new hash
- * table key by key, which takes a hundred times as long as copying an array.
+ * A large map, stored as an array of key-value pairs sorted by key. Copying an object with hundreds
+ * of keys rebuilds its hash table key by key, which is about 100 times slower than copying an
+ * array.
  */
 export type Pairs<V> = readonly (readonly [key: string, value: V])[];
 
-/** The position of the pair with `key`, or the one where it would be inserted. */
+/**
+ * Binary search: returns the index of the pair with `key`, or the index at which it would be
+ * inserted.
+ */
 const placeOf = (pairs: Pairs<unknown>, key: string): number => {
   let low = 0;
   let high = pairs.length;
@@ -45,19 +56,19 @@ const placeOf = (pairs: Pairs<unknown>, key: string): number => {
   return low;
 };
 
-/** The value of `key`; undefined if there is none. */
+/** Returns the value for `key`, or undefined if the key is absent. */
 export const valueAt = <V>(pairs: Pairs<V>, key: string): V | undefined => {
   const pair = pairs[placeOf(pairs, key)];
   return pair?.[0] === key ? pair[1] : undefined;
 };
 
-/** A copy with this pair, which replaces one of the same key. */
+/** Returns a copy of the sorted pairs with `key` set to `value`. */
 export const withPair = <V>(pairs: Pairs<V>, key: string, value: V): Pairs<V> => {
   const place = placeOf(pairs, key);
   return pairs.toSpliced(place, pairs[place]?.[0] === key ? 1 : 0, [key, value]);
 };
 
-/** A copy without the pair of `key`; the same array if there is none. */
+/** Returns a copy of the sorted pairs without `key`, or the same array if the key is absent. */
 export const withoutPair = <V>(pairs: Pairs<V>, key: string): Pairs<V> => {
   const place = placeOf(pairs, key);
   return pairs[place]?.[0] === key ? pairs.toSpliced(place, 1) : pairs;

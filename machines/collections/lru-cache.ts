@@ -1,9 +1,12 @@
 /**
- * A cache of the values used last (LRU). Equal values are then one object, so that whatever is cached
- * by identity is computed once for everybody who uses it.
+ * A least recently used (LRU) cache. Callers with the same key share one object, so results that
+ * are memoised by object identity are computed only once for all of them.
  */
 
-/** Returns the value made for `key`, or makes it. Keeps the last `max` values. */
+/**
+ * Creates an LRU cache of at most `max` entries. The returned function looks up `key` and calls
+ * `create` on a cache miss.
+ */
 export const lruCache = <V>(max: number) => {
   const made = new Map<string, V>();
   return (key: string, make: () => V): V => {

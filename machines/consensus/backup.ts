@@ -1,6 +1,6 @@
 /**
- * The backup's half of `replica.ts`: appends the primary's entries in order, acknowledges what is
- * on disk, and requests what is missing. Pure helper functions.
+ * Follower side of log replication: appends the leader's entries in order, acknowledges those that
+ * are on disk, and requests missing ones. Pure helper functions for `replica.ts`.
  */
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
@@ -20,13 +20,13 @@ const isState = schemaCheck(stateSchema).isValid;
 
 const unchanged = (next: Replica): Step => ({ next, emits: [] });
 
-/** Drops the parts of a snapshot that have arrived so far. */
+/** Discards the snapshot chunks received so far. */
 export const dropPartialSnapshot = (replica: Replica): Replica =>
   replica.fetched.text === '' ? replica : { ...replica, fetched: { index: 0, text: '' } };
 
 /**
- * Follows the leader of a term. Until it sends entries, only the committed ones are known to match
- * its log.
+ * Starts following the leader of a term. Until that leader sends entries, only the committed
+ * entries are known to match its log.
  */
 export const followLeader = (replica: Replica, term: number, leader: string): Replica =>
   term === replica.term && leader === replica.leader
@@ -34,8 +34,8 @@ export const followLeader = (replica: Replica, term: number, leader: string): Re
     : { ...replica, term, leader, matched: replica.commit, serving: null };
 
 /**
- * Whether the sender is not the leader that this replica follows: its term is over, or the term has
- * another leader.
+ * True if the sender is not this replica's leader: either the sender's term is stale, or the
+ * current term has a different leader.
  */
 export const isFromOtherLeader = (
   replica: Replica,
@@ -45,21 +45,21 @@ export const isFromOtherLeader = (
   (term === replica.term && replica.leader !== null && replica.leader !== from);
 
 /**
- * Appends the entries if their predecessor matches (Raft's AppendEntries); otherwise requests what
- * is missing.
+ * Handles Raft's AppendEntries: appends the entries if the preceding entry matches, and otherwise
+ * requests the missing entries.
  */
 export const appendEntries = (replica: Replica, event: HeardAs<'replica.prepare'>): Step => {
   if (isFromOtherLeader(replica, event)) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const { log, base, commit } = following;
-  // Entries in the snapshot are committed, so they match: skip them.
+  // Skip entries that the snapshot covers: they are committed, so they match the leader's log.
   const skipped = Math.max(0, base.index - event.prevIndex, log.offset - event.prevIndex);
   const prevIndex = event.prevIndex + skipped;
   const entries = event.entries.slice(skipped);
   if (skipped > event.entries.length) return unchanged(following);
   if (skipped === 0 && termAt(log, prevIndex) !== event.prevTerm) {
-    // After a gap, request what follows the end of our log. After a mismatch, request everything
-    // that is not committed, in one step.
+    // On a gap, request the entries after the end of the local log. On a term conflict, request all
+    // entries after the commit index in one step.
     const isGap = prevIndex > lastIndexOf(log);
     return requestMissing(following, isGap ? lastIndexOf(log) : commit, event.at);
   }
@@ -70,7 +70,8 @@ export const appendEntries = (replica: Replica, event: HeardAs<'replica.prepare'
     return commitMatched(taken, event.commit, entries.length > 0 ? acknowledgements(taken) : []);
   const from = prevIndex + 1 + firstNew;
   const replaced = replaceAfter(log, from - 1, entries.slice(firstNew));
-  // This may have been the missing part, so the next one may be requested at once.
+  // These entries may have filled the gap, so clear `nackedAt` to allow the next request
+  // immediately.
   const written = writeFrom({ ...taken, log: replaced, nackedAt: null }, from);
   return commitMatched(written.next, event.commit, written.emits);
 };
@@ -90,10 +91,12 @@ const acknowledgements = (replica: Replica): Emitted[] => {
 };
 
 /**
- * Tells the primary what is on this node's disk. Only voters do, because nobody else is counted. A
- * learner that becomes a voter acknowledges the entry that makes it one, and with it all entries
- * before. Rejected: acknowledgements by every node, hundreds of them in a large district, which
- * nobody counts.
+ * Sends the leader the highest matching log index that is on this node's disk. Only voters
+ * acknowledge, because only voters count towards the quorum. A promoted learner acknowledges the
+ * entry that promotes it, which also covers all earlier entries.
+ *
+ * Rejected alternative: acknowledgements from every node. A large district would send hundreds that
+ * are never counted.
  */
 export const acknowledge = (replica: Replica): Step =>
   replica.leader === null || replica.leader === replica.id
@@ -117,8 +120,8 @@ const requestMissing = (replica: Replica, index: number, now: number): Step => {
 };
 
 /**
- * The leader's heartbeat carries its last and its committed index: commit what matches, request
- * what is missing.
+ * Handles the leader's heartbeat, which carries its last index and commit index: commits the
+ * matching entries and requests the missing ones.
  */
 export const noteLeaderBeat = (replica: Replica, event: HeardAs<'detector.beat'>): Step => {
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
@@ -129,7 +132,7 @@ export const noteLeaderBeat = (replica: Replica, event: HeardAs<'detector.beat'>
   return { next: asked.next, emits: [...settled.emits, ...asked.emits] };
 };
 
-/** Requests the snapshot from where the last part ended. */
+/** Requests the next snapshot chunk, starting at the end of the data received so far. */
 export const fetchSnapshot = (replica: Replica): Step => {
   if (replica.leader === null || replica.leader === replica.id) return unchanged(replica);
   const { index, text } = replica.fetched;
@@ -145,13 +148,13 @@ export const fetchSnapshot = (replica: Replica): Step => {
   };
 };
 
-/** Appends a part of the snapshot, then requests the next part or installs the whole. */
+/** Appends a snapshot chunk, then requests the next chunk or installs the complete snapshot. */
 export const receiveChunk = (
   replica: Replica,
   { index, indexTerm, offset, total, data }: HeardAs<'replica.chunk'>,
 ): Step & { isWhole: boolean } => {
-  // The leader no longer has the requested snapshot, or never had it: another request would bring
-  // the same answer.
+  // The leader's snapshot is older than the local commit index. Abort the transfer, because a retry
+  // would get the same response.
   if (index < replica.commit) return { ...unchanged(dropPartialSnapshot(replica)), isWhole: false };
   const so = index === replica.fetched.index ? replica.fetched.text : '';
   if (offset !== so.length) return { ...unchanged(replica), isWhole: false };
@@ -164,7 +167,7 @@ export const receiveChunk = (
   return { ...installSnapshot(empty, { index, term: indexTerm, state }), isWhole: true };
 };
 
-/** Parsed snapshots that the nodes of one process share. */
+/** Size of the cache of parsed snapshots, which all nodes in one process share. */
 const SNAPSHOTS_MAX = 2;
 const snapshots = lruCache<State | undefined>(SNAPSHOTS_MAX);
 
@@ -181,7 +184,7 @@ const parseState = (text: string): State | undefined =>
 const installSnapshot = (replica: Replica, base: Snapshot): Step => {
   const { index, term, state } = base;
   const ticket = replica.ticket + 1;
-  // Entries after the snapshot are kept if the log matches at the snapshot's last entry.
+  // Retain the entries after the snapshot if the log matches the snapshot's last index and term.
   const agrees = termAt(replica.log, index) === term;
   const entries = agrees ? entriesAfter(replica.log, index, Number.POSITIVE_INFINITY) : [];
   const log = { offset: index, offsetTerm: term, entries };

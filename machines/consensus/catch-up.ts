@@ -1,6 +1,6 @@
 /**
- * Brings backups up to date: the primary sends lost entries again, and the snapshot to a backup
- * that is too far behind. Pure helper functions for `replica.ts`.
+ * Follower catch-up: the leader retransmits lost entries, and sends a snapshot to a follower that
+ * is too far behind. Pure helper functions for `replica.ts`.
  */
 import { ALL, CHUNK_CHARS_MAX, type HeardAs } from '../../protocol/cluster/event.ts';
 import { lastIndexOf, termAt } from './log.ts';
@@ -8,8 +8,8 @@ import { followerOf, prepareMessage } from './primary.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /**
- * Sends all uncommitted entries again, so that the successor of a stopping leader has them or
- * requests them at once.
+ * Retransmits the uncommitted entries, so that the successor of a stopping leader either receives
+ * them or requests them immediately.
  */
 export const resendUncommitted = (replica: Replica): Step => {
   const { log, commit } = replica;
@@ -18,10 +18,7 @@ export const resendUncommitted = (replica: Replica): Step => {
   return { next: replica, emits: [{ type: 'wire.send', to: ALL, message }] };
 };
 
-/**
- * Sends a peer the entries after `index`, or the snapshot where the log no longer reaches back so
- * far.
- */
+/** Sends a peer the entries after `index`, or the snapshot if those entries have been compacted. */
 export const resendAfter = (replica: Replica, peer: string, index: number): Step => {
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
   if (termAt(replica.log, index) === undefined)
@@ -31,10 +28,13 @@ export const resendAfter = (replica: Replica, peer: string, index: number): Step
 };
 
 /**
- * A follower's heartbeat carries its last index. A follower that has made no progress since the
- * last heartbeat and lacks entries gets them again. If it has all entries but its acknowledgement
- * was lost, it gets the uncommitted ones again, so that it acknowledges them again. A follower that
- * has committed more than there is here is shown the end of this log, so that it reports the loss.
+ * Handles a follower's heartbeat, which carries the follower's last index.
+ * - If the follower lacks entries and has made no progress since its previous heartbeat, the leader
+ *   retransmits the missing entries.
+ * - If the follower has all entries but its acknowledgement was lost, the leader retransmits the
+ *   uncommitted entries to trigger a new acknowledgement.
+ * - If the follower's commit index is beyond the end of the leader's log, the leader sends an empty
+ *   append at its last index, so that the follower reports the lost entries.
  */
 export const noteFollowerBeat = (
   replica: Replica,
@@ -42,7 +42,8 @@ export const noteFollowerBeat = (
 ): Step => {
   if (term !== replica.term || leader !== replica.id) return { next: replica, emits: [] };
   const known = followerOf(replica, from, store);
-  // At rest nothing changes, and a new state would be compared with the old one.
+  // Reuse the state object while the cluster is idle, because a new object would have to be
+  // compared with the old one.
   const isNews = index !== known.beatIndex;
   const followers = isNews && { ...replica.followers, [from]: { ...known, beatIndex: index } };
   const next = followers ? { ...replica, followers } : replica;
@@ -52,7 +53,8 @@ export const noteFollowerBeat = (
     return committed > last ? resendAfter(next, from, last) : { next, emits: [] };
   }
   if (index < sent) return resendAfter(next, from, index);
-  // Learners do not acknowledge: nobody would count the answers of hundreds.
+  // Retransmit only to voters. Learners never acknowledge, because they do not count towards the
+  // quorum.
   const isVoter = votersOf(next).voters.some(
     (voter) => voter.node === from && voter.store === store,
   );
@@ -61,8 +63,8 @@ export const noteFollowerBeat = (
 };
 
 /**
- * Sends one part of the snapshot. The snapshot stays the same until the follower has all of it or
- * starts again.
+ * Sends one snapshot chunk. The leader serves the same snapshot until the follower completes or
+ * restarts the transfer.
  */
 export const sendChunk = (
   replica: Replica,

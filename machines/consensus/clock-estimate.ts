@@ -1,35 +1,35 @@
 /**
- * Estimates of timescales: the offset of a timescale from the node's own clock, and the bound on
- * its error. Pure helper functions for `timekeeper.ts` and for every machine that keeps an
+ * Clock estimates: the offset of a timescale from the node's local clock, and the error bound of
+ * that offset. Pure helper functions for `timekeeper.ts` and for every machine that stores an
  * estimate.
  */
 import type { Timing } from '../../protocol/district/timing.ts';
 import { driftMs } from '../replicated-state/right-of-way.ts';
 
 export interface Sample {
-  /** The timescale minus our clock. */
+  /** Time on the timescale minus time on the local clock. */
   readonly offsetMs: number;
   readonly boundMs: number;
-  /** When the sample was taken, on our clock. */
+  /** Local time at which the sample was taken. */
   readonly takenMs: number;
 }
 
 export interface Estimate extends Sample {
-  /** The term that names the timescale. */
+  /** The Raft term that identifies the timescale. */
   readonly term: number;
-  /** Whether the timescale is this node's own clock, which cannot drift from itself. */
+  /** True if the timescale is this node's own clock, in which case there is no drift. */
   readonly isOwn: boolean;
 }
 
 /**
- * Estimates to keep. Rights of way reach one horizon ahead, so when leaders change every few
- * seconds a green outlasts many timescales.
+ * Maximum number of clock estimates retained. Rights of way are granted one planning horizon ahead,
+ * so a green can span many timescales if the leader changes every few seconds.
  */
 const ESTIMATES_MAX = 16;
 
 /**
- * The bound on the error at an instant of our clock. It grows with age, because both clocks may
- * drift.
+ * Returns the error bound of a sample at local time `atMs`. The bound grows with the age of the
+ * sample, because both clocks may drift.
  */
 export const boundAt = (
   { boundMs, takenMs, isOwn = false }: Sample & { readonly isOwn?: boolean },
@@ -37,6 +37,9 @@ export const boundAt = (
   { clockDriftPpmMax }: Pick<Timing, 'clockDriftPpmMax'>,
 ): number => boundMs + (isOwn ? 0 : driftMs(atMs - takenMs, clockDriftPpmMax));
 
-/** Replaces the estimate of the same timescale, or adds one and drops the oldest. */
+/**
+ * Adds an estimate, replacing any estimate of the same timescale. Drops the oldest beyond
+ * `ESTIMATES_MAX`.
+ */
 export const withEstimate = (estimates: readonly Estimate[], added: Estimate): Estimate[] =>
   [...estimates.filter(({ term }) => term !== added.term), added].slice(-ESTIMATES_MAX);

@@ -1,36 +1,43 @@
 /**
- * Keeps the contract in force (the timing that all nodes agree on), and changes it in two steps
- * through the log, so that two nodes of a cluster never reject each other.
+ * Tracks the active cluster configuration (`contract`: the timing parameters that all nodes share)
+ * and changes it in two phases through the log, so that two nodes of a cluster never reject each
+ * other.
  *
- * - *Prepared* (`contract.prepare`): from now on each node also accepts announcements under the
- *   next contract. Once that is on its own disk, it reports so through the log (`contract.ready`).
- * - *Switched* (`contract.switch`): the new timing is in force. The leader proposes this step when
- *   every member in its view is ready, and names the members that are not. Each node switches when
- *   it applies the entry.
+ * - *Prepare* (`contract.prepare`): each node starts to accept announcements that carry the next
+ *   configuration. Once the node has persisted the pending change, it reports readiness through the
+ *   log (`contract.ready`).
+ * - *Switch* (`contract.switch`): the new timing takes effect. The leader proposes this entry when
+ *   every member in its view is ready, and lists the members that are not ready. Each node switches
+ *   when it applies the entry.
  *
- * The order in which nodes apply the steps does not matter, and a new leader continues where the
- * last one stopped. If a node that is present never gets ready, the former contract stays in force;
+ * The order in which nodes apply the phases does not matter, and a new leader resumes where its
+ * predecessor stopped. If a live node never becomes ready, the old configuration stays active, and
  * an operator can withdraw the change.
  *
- * Rejected: restarting the machines with another input, which drops leader, view and log at once
- * where nodes keep nothing on disk; a fixed instant for the switch, which depends on clocks; a
- * single step, after which nodes that have applied it reject those that have not.
+ * Rejected alternatives:
+ * - Restarting the machines with a new input. Nodes without persistent storage would lose the
+ *   leader, the view and the log at the same time.
+ * - Switching at a fixed time, which depends on clocks.
+ * - A single phase, after which nodes that have applied the change reject those that have not.
  *
- * Readiness is a log entry and not a field of the heartbeat: in a large view the leader does not
- * receive everybody's heartbeats, and the next leader must know what the last one knew. It costs
- * one entry for each member.
+ * Readiness is a log entry rather than a heartbeat field, because in a large view the leader does
+ * not receive heartbeats from every node, and because readiness must survive a leader change. The
+ * cost is one entry per member.
  *
- * The log decides which contract is in force; a district file only decides by which one a node
- * starts. A node that missed a change returns under a former contract. The others recognise it and
- * let it in, and it learns the contract in force from the log or a snapshot. It stores that
- * contract with the name of its cluster and starts by it the next time, whatever its file says.
- * Until then it measures by the old timing, which can cost a wrong suspicion; no agreement and no
- * right of way depends on it. A contract that the cluster never had is rejected. Rejected
- * alternatives: to reject every node with an old file, so that each crash after a change costs a
- * node until somebody edits its file; to believe a peer about the contract without the log.
+ * The log determines the active configuration; the district file only provides the initial one. A
+ * node that missed a change rejoins with a former configuration. Its peers recognise that
+ * configuration and admit the node, which then learns the active one from the log or a snapshot.
+ * The node persists it with the cluster name and uses it on the next start, regardless of its file.
+ * Until then the node uses the old timing, which can cause a false suspicion but affects neither
+ * consensus nor rights of way. A configuration that the cluster never had is rejected.
  *
- * `contract.changed` gives the other machines the new timing. A delay that has already started ends
- * as it began.
+ * Rejected alternatives:
+ * - Rejecting every node with an outdated file. After a change, each crash would take a node out of
+ *   service until an operator edits its file.
+ * - Adopting a peer's configuration without confirmation from the log.
+ *
+ * `contract.changed` passes the new timing to the other machines. Timers that are already running
+ * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Emitted, Fact, FactAs, Only } from '../../protocol/cluster/event.ts';
@@ -45,12 +52,12 @@ import { unreadyOf } from '../replicated-state/contract-commands.ts';
 export interface ContractInput {
   readonly id: string;
   readonly store: string;
-  /** The timing by which this node starts. */
+  /** Timing parameters that this node starts with. */
   readonly timing: Timing;
-  /** The timing in the district file. */
+  /** Timing parameters from the district file. */
   readonly filed: Timing;
   readonly isObserver: boolean;
-  /** The contract in force according to the store; null if it was never changed. */
+  /** The persisted cluster configuration, or null if the configuration has never changed. */
   readonly agreed: ContractState | null;
 }
 
@@ -63,15 +70,18 @@ export interface Context {
   readonly group: string;
   readonly state: State;
   /**
-   * The newest contract that this node has known. The log may be replayed from an earlier entry.
+   * The newest cluster configuration that this node has seen. It is tracked separately from
+   * `state`, because the log may be replayed from an earlier entry.
    */
   readonly known: ContractState | null;
-  /** Peers in the view, with their stores. */
+  /** Store id of each peer in the view. */
   readonly peers: Pairs<string>;
-  /** Number of writes requested, and of writes on disk. */
+  /**
+   * Tickets of the last requested write (`ticket`) and the last completed write (`writtenTicket`).
+   */
   readonly ticket: number;
   readonly written: number;
-  /** Since when this node has led while the change was pending, on our clock. */
+  /** Local time since which this node has been leader with a configuration change pending. */
   readonly sinceAt: number;
 }
 
@@ -83,7 +93,10 @@ export type Events =
 const WAKE = 'contract:look';
 const TICKET = 1;
 
-/** The event that tells the other machines of this node about the new contract. */
+/**
+ * Builds the `contract.changed` event that notifies the node's other machines of a new
+ * configuration.
+ */
 const changeFact = (
   { timing, former, next }: Pick<ContractState, 'timing' | 'former' | 'next'>,
   before: Timing,
@@ -95,11 +108,17 @@ const changeFact = (
   changes: changesBetween(before, timing),
 });
 
-/** The pending change, as far as this node knows. */
+/**
+ * Returns the pending configuration change, or undefined if there is none or the log replay has not
+ * reached it yet.
+ */
 const pendingChange = ({ state: { contract }, known }: Context) =>
   contract?.version === known?.version ? contract?.next : undefined;
 
-/** Whether a change is pending for which this member has not reported yet that it is ready. */
+/**
+ * True if this member has persisted a pending configuration change but the log does not record it
+ * as ready yet.
+ */
 const isToTell = (context: Context): boolean =>
   !context.isObserver &&
   pendingChange(context) !== undefined &&
@@ -114,7 +133,8 @@ const requestFor = (command: Command) => ({
 });
 
 /**
- * The second step, once all members in the view are ready and absent ones have had time to return.
+ * Returns the `contract.switch` command once all members in the view are ready and absent members
+ * have had `settleMs` to return.
  */
 const switchCommand = (context: Context, now: number): Command | undefined => {
   const { id, state, peers, timing, sinceAt } = context;
@@ -125,6 +145,10 @@ const switchCommand = (context: Context, now: number): Command | undefined => {
   return { kind: 'contract.switch', next: digestOf(next.timing), absent };
 };
 
+/**
+ * Tracks the active cluster configuration (`contract`) and changes it in two phases through the
+ * replicated log. Emits `contract.changed` when a change is prepared, withdrawn or takes effect.
+ */
 export const contractMachine = setup({
   types: {} as { input: ContractInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },
@@ -146,8 +170,8 @@ export const contractMachine = setup({
   },
   actions: {
     /**
-     * The stored contract stays in force in this cluster, whatever the file says. The other
-     * machines must know it.
+     * Notifies the other machines of the persisted cluster configuration, which takes precedence
+     * over the district file.
      */
     announceStored: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'genesis.formed');

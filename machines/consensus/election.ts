@@ -1,24 +1,25 @@
 /**
- * Elects at most one leader a term. It follows Raft (Ongaro and Ousterhout, USENIX ATC 2014,
- * sections 5.2 and 5.4.1; Ongaro's thesis, sections 3.10, 4.2.3, 6.2 and 9.6).
+ * Leader election: elects at most one leader per term. Follows Raft (Ongaro and Ousterhout, USENIX
+ * ATC 2014, sections 5.2 and 5.4.1; Ongaro's dissertation, sections 3.10, 4.2.3, 6.2 and 9.6).
  *
- * Safety: a voter gives one vote a term, and the vote is on disk before it is sent. The voter's log
- * may grow while the vote is being written, so the logs are compared again afterwards. Any two
- * majorities of one set of voters overlap, so no two candidates of one term both win.
+ * Safety: a voter casts at most one vote per term, and persists the vote before sending it. The
+ * voter's log may grow during that write, so the logs are compared again afterwards. Any two
+ * majorities of the same voter set overlap, so two candidates cannot both win a term.
  *
  * Departures from Raft:
- * - Candidates take turns instead of using random timeouts. The voters are sorted by name and
- *   rotated by the number of attempts; the voter in place k waits k × `placeSpacingMs` and then
- *   stands, whether or not the one before it did. Random timeouts cannot be searched exhaustively,
- *   and are slow when they are safe.
- * - A poll (pre-vote) changes no state, so a node that was cut off cannot disturb the cluster. A
- *   voter that still receives a leader refuses the poll, and grants it later if it loses that
- *   leader too. So the first node that notices the loss need not ask again.
- * - The followers' heartbeats serve as answers to the leader's. A leader that receives none from a
- *   majority steps down, and so does a leader whose clock jumped.
- * - A leader that stops names its successor: a voter that has acknowledged everything or, when the
- *   time for that is over, the one with the most entries. Choosing by the last heartbeats alone
- *   would, under load, pick a voter that lacks the last entries and cannot win.
+ * - Election timeouts are staggered instead of randomised. The voters are sorted by name and
+ *   rotated by the number of failed attempts. The voter with rank k waits k × `placeSpacingMs` and
+ *   then campaigns, whether or not the previous voter did. Random timeouts cannot be model-checked
+ *   exhaustively, and they are slow when set to safe values.
+ * - A pre-vote (`election.poll`) changes no state, so a node that was partitioned cannot disrupt
+ *   the cluster. A voter that still has a live leader rejects the pre-vote, but grants it later if
+ *   it also loses that leader. The first node to detect the failure therefore does not need to
+ *   retry.
+ * - Follower heartbeats serve as responses to the leader's heartbeats. A leader steps down if it
+ *   does not receive them from a majority, or if its clock jumps.
+ * - A stopping leader transfers leadership to a voter that has acknowledged all entries or, after a
+ *   timeout, to the voter with the longest log. Under load, choosing by the latest heartbeats alone
+ *   would pick a voter that lacks the last entries and cannot win.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
@@ -39,14 +40,14 @@ import {
   voteWrite,
 } from './quorum.ts';
 
-/** Failed attempts after which the delays stop growing. */
+/** Number of failed election attempts after which the backoff stops growing. */
 const BACKOFF_MAX = 6;
 
 export interface ElectionInput {
   readonly id: string;
   readonly store: string;
   readonly timing: Timing;
-  /** From the store: the term of the last vote, and who got it. */
+  /** Persisted vote: the term of the last vote and the candidate that received it. */
   readonly stored: { readonly term: number; readonly votedFor: string | null };
 }
 
@@ -57,24 +58,24 @@ export interface Context extends LogEnd {
   readonly term: number;
   readonly votedFor: string | null;
   readonly voters: readonly Voter[];
-  /** The voters before a change that may not be committed yet. */
+  /** The voter set before the last voter change, while that change may still be uncommitted. */
   readonly former: readonly Voter[];
   readonly leader: string | null;
-  /** The leader that was lost last. It gets no turn as a candidate. */
+  /** The most recently lost leader, which is excluded from the candidate order. */
   readonly lost: string | null;
-  /** Failed rounds since the last leader. */
+  /** Number of failed election rounds since a leader was last known. */
   readonly attempt: number;
-  /** Voters that granted this round. */
+  /** Voters that have granted their vote or pre-vote in the current round. */
   readonly granted: readonly string[];
   readonly ticket: number;
-  /** The claim (RequestVote) whose vote is being written. */
+  /** The vote request (RequestVote) for which a vote is currently being persisted. */
   readonly claim: (LogEnd & { readonly from: string; readonly term: number }) | null;
   /**
-   * The last poll that was refused because there was a leader. It is granted when that leader is
-   * lost.
+   * The last pre-vote request that was rejected because a leader was live. It is granted if that
+   * leader is lost.
    */
   readonly refusedPoll: (LogEnd & { readonly from: string; readonly term: number }) | null;
-  /** As leader: the last heartbeat of each follower. */
+  /** Leader only: the latest heartbeat from each follower. */
   readonly followers: Readonly<Record<string, FollowerReport>>;
   readonly isTransfer: boolean;
 }
@@ -86,6 +87,20 @@ export type Events =
   | FactAs<'clock.jumped' | 'contract.changed'>
   | FactAs<'replica.appended' | 'replica.configured' | 'replica.drained'>;
 
+/**
+ * Raft leader election with pre-vote and leadership transfer. Elects at most one leader per term.
+ * Emits `election.advanced` on a new term, `election.elected` when a leader is known, and
+ * `election.lost` when the leader fails or steps down.
+ *
+ * @example
+ * ```ts
+ * const stored = { term: 0, votedFor: null };
+ * const [start] = initialTransition(electionMachine, { id: 'a', store: 's1', timing, stored });
+ * const voters = [{ node: 'a', store: 's1' }];
+ * const event = { type: 'replica.configured', voters, index: 0, at: 0 } as const;
+ * const [next, actions] = transition(electionMachine, start, event);
+ * ```
+ */
 export const electionMachine = setup({
   types: {} as { input: ElectionInput; context: Context; events: Events; emitted: Emitted },
   delays: {
@@ -95,15 +110,18 @@ export const electionMachine = setup({
       return waits * context.timing.placeSpacingMs;
     },
     round: ({ context }) => context.timing.placeSpacingMs,
-    /** Grows with every attempt, so that a slow disk delays an election but does not prevent it. */
+    /**
+     * The vote timeout grows with each attempt, so that a slow disk delays an election but cannot
+     * prevent it.
+     */
     voteRound: ({ context }) =>
       (2 + Math.min(context.attempt, BACKOFF_MAX)) * context.timing.placeSpacingMs,
   },
   guards: {
     isVoter: ({ context }) => isVoter(context),
     /**
-     * Thesis section 4.2.2: a node that holds the entry which removes it from the voters may be the
-     * only one that can win.
+     * A node whose log contains its own uncommitted removal may still campaign, because it may be
+     * the only node that can win (Raft dissertation, section 4.2.2).
      */
     mayStand: ({ context }) => isVoter(context) || isVoter({ ...context, voters: context.former }),
     hasMajority: ({ context }) => isMajority(context.granted.length, context),
@@ -113,7 +131,7 @@ export const electionMachine = setup({
         (event.type !== 'detector.beat' || event.leader === event.from) &&
         event.from !== context.id &&
         (event.term > context.term ||
-          // A term has one leader, so another node that claims to lead it is wrong or lying.
+          // A term has only one leader, so a second node that claims the same term is faulty.
           (event.term === context.term && [event.from, null].includes(context.leader)))
       );
     },
@@ -125,7 +143,7 @@ export const electionMachine = setup({
         (event.type !== 'detector.beat' || event.leader === event.from)
       );
     },
-    /** The leader of this term reports, in its heartbeat, that it no longer leads. */
+    /** True if the current leader's heartbeat shows that it has stepped down. */
     hasResigned: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
       return (
@@ -133,8 +151,8 @@ export const electionMachine = setup({
       );
     },
     /**
-     * Whether the event shows that a newer term exists. A granted poll only names a term that may
-     * come.
+     * True if the event proves that a higher term exists. A granted pre-vote does not, because it
+     * only carries a prospective term.
      */
     isNewer: ({ context, event }) => {
       assertEvent(event, [
@@ -155,7 +173,7 @@ export const electionMachine = setup({
       assertEvent(event, 'storage.written');
       return event.owner === 'election' && event.ticket === context.ticket;
     },
-    /** Whether term and log allow a vote for this claim. */
+    /** True if the candidate's term and log allow this node to vote for it. */
     isEligible: ({ context, event }) => {
       assertEvent(event, 'election.claim');
       return (
@@ -180,7 +198,10 @@ export const electionMachine = setup({
       context.claim !== null &&
       context.claim.term === context.term &&
       isUpToDate(context.claim, context),
-    /** The log of the refusing voter is ahead, so that voter has to stand. */
+    /**
+     * True if the pre-vote was rejected by a voter with a more up-to-date log. That voter should
+     * campaign instead.
+     */
     isAhead: ({ context, event }) => {
       assertEvent(event, 'election.lean');
       return !event.granted && !isUpToDate(context, event);
@@ -213,11 +234,14 @@ export const electionMachine = setup({
     },
   },
   actions: {
-    /** Announces the stored term, so that the replica acknowledges nothing older. */
+    /**
+     * Emits the persisted term, so that the replica does not acknowledge entries from an older
+     * term.
+     */
     announceStoredTerm: enqueueActions(({ context: { term }, enqueue }) => {
       if (term > 0) enqueue.emit({ type: 'election.advanced', term });
     }),
-    /** Enters the term of the event. The vote of the former term no longer counts. */
+    /** Advances to the event's term and clears the vote of the previous term. */
     advance: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, [
         'detector.beat',
@@ -251,8 +275,8 @@ export const electionMachine = setup({
         event.type === 'detector.suspected' || event.type === 'membership.left'
           ? event.reason
           : event.type === 'detector.beat'
-            ? 'it says that it leads no longer'
-            : `silent for ${context.timing.leaderSilenceMs} ms`;
+            ? 'the leader stepped down'
+            : `no heartbeat for ${context.timing.leaderSilenceMs} ms`;
       enqueue.assign({ leader: null, lost: context.leader });
       enqueue.emit({ type: 'election.lost', term: context.term, reason });
     }),
@@ -260,8 +284,8 @@ export const electionMachine = setup({
       enqueue.assign({ leader: null, lost: null, followers: {} });
       const reason =
         event.type === 'clock.jumped'
-          ? 'stepped down: its clock, which is the time of its term, stood still or jumped'
-          : 'stepped down: no majority was heard, or a newer term is there';
+          ? 'stepped down: the local clock, which defines cluster time in this term, paused or jumped'
+          : 'stepped down: lost contact with a majority of voters, or saw a higher term';
       enqueue.emit({ type: 'election.lost', term: context.term, reason });
     }),
     countAttempt: assign({ attempt: ({ context }) => context.attempt + 1 }),
@@ -279,7 +303,7 @@ export const electionMachine = setup({
       const { term } = granted ? event : context;
       enqueue.emit(reply(context, { type: 'election.lean', to: event.from, term, granted }));
     }),
-    /** Grants the poll that was refused while the leader seemed to be alive. */
+    /** Grants the pre-vote that was rejected while the leader appeared to be alive. */
     grantRefusedPoll: enqueueActions(({ context, enqueue }) => {
       const poll = context.refusedPoll;
       if (!poll) return;
@@ -320,7 +344,7 @@ export const electionMachine = setup({
       assertEvent(event, ['election.lean', 'election.vote']);
       return { granted: [...context.granted, event.from].sort() };
     }),
-    /** Requests the write of the vote. The vote is sent only when the write is done. */
+    /** Starts persisting the vote. The vote is sent only after the write completes. */
     promiseVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.claim');
       const { from, term } = event;
@@ -337,7 +361,7 @@ export const electionMachine = setup({
     answerClaim: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.claim');
       if (event.from === context.id) return;
-      // While the vote is being written, `claim` is set and nothing is granted yet.
+      // While `pendingVote` is set, the vote is not on disk yet and must not be granted.
       const isCast = context.votedFor === event.from && context.claim === null;
       const granted = event.term === context.term && isCast;
       enqueue.emit(reply(context, { type: 'election.vote', to: event.from, granted }));
@@ -358,7 +382,8 @@ export const electionMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'election:quorum', atMs });
     }),
     /**
-     * Asks one voter to stand at once: one that still follows and has all entries, if there is one.
+     * Transfers leadership (Raft's TimeoutNow) to a live voter, preferably one that has all
+     * entries.
      */
     handOver: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'replica.drained');
@@ -392,9 +417,9 @@ export const electionMachine = setup({
   initial: 'follower',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    // After a restart the log may end in a newer term than that of the last vote, because entries
-    // are stored and the leader's term is not. Section 5.1 wants a term at least as new as the
-    // log's.
+    // After a restart, the last log entry may have a higher term than the last vote, because
+    // entries are persisted but the leader's term is not. Raft (section 5.1) requires the current
+    // term to be at least the term of the last entry.
     'replica.appended': [
       { guard: 'isNewer', target: '.follower.leaderless', actions: ['advance', 'noteLogEnd'] },
       { actions: 'noteLogEnd' },
@@ -431,7 +456,7 @@ export const electionMachine = setup({
     follower: {
       initial: 'waiting',
       states: {
-        /** There is no election until the voters are known. */
+        /** No election starts until the voter set is known. */
         waiting: {
           entry: 'announceStoredTerm',
           on: {
@@ -475,8 +500,8 @@ export const electionMachine = setup({
               },
             ],
             'election.poll': { actions: 'refusePoll' },
-            // Thesis section 4.2.3: a node that receives a leader ignores candidates, except one
-            // that the leader sent.
+            // A node with a live leader ignores vote requests, except during a leadership transfer
+            // (Raft dissertation, section 4.2.3).
             'election.claim': [
               {
                 guard: and(['isTransfer', 'isOther', 'isEligible']),
@@ -584,7 +609,8 @@ export const electionMachine = setup({
           { guard: 'isQuorumCheck', target: 'follower.leaderless', actions: 'stepDown' },
         ],
         'replica.drained': { actions: 'handOver' },
-        // Its clock times rights of way and its lease, so another node must lead now.
+        // Rights of way and the lease are timed by the leader's clock, so the leader must step down
+        // after a clock jump.
         'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },
       },
     },

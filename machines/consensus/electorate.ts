@@ -1,11 +1,11 @@
 /**
- * Decides, on the leader, who votes: makes learners voters once they have been present for long
- * enough, and removes voters that are dead and members that have said goodbye. It changes one voter
- * at a time, through the log; the replica checks again whether the change is allowed.
+ * Manages the voter set on the leader: promotes learners that have been live for long enough, and
+ * removes dead voters and members that have left gracefully. It changes one voter at a time,
+ * through the log, and the replica validates each change again.
  *
- * The number of voters is odd and at most seven: with an even number the cluster survives no more
- * losses than with one voter less. Three voters stay three when one is dead, so that a cluster
- * never comes to depend on a single disk. The decision is `nextChange`, a pure function.
+ * The target number of voters is odd and at most seven, because an even number tolerates no more
+ * failures than one voter fewer. A cluster of three voters keeps all three when one is dead, so
+ * that it never depends on a single disk. The pure function `decideNextChange` makes the decision.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
@@ -19,7 +19,7 @@ import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import { initialState, stateAfter } from '../replicated-state/apply-command.ts';
 
-/** Dead voters stay voters where removing them would leave fewer than this. */
+/** A dead voter is not removed if fewer than this many live voters would remain. */
 const VOTERS_KEPT = 3;
 
 export interface ElectorateInput {
@@ -30,20 +30,23 @@ export interface ElectorateInput {
 
 export interface Presence {
   readonly store: string;
-  /** When the peer came or went, on our clock. */
+  /** Local time at which the peer joined or left the view. */
   readonly sinceAt: number;
   readonly standing: 'here' | 'failed' | 'departed';
 }
 
 export interface Context extends ElectorateInput {
   readonly state: State;
-  /** The voters of the last configuration in the log, committed or not. */
+  /** The latest voter set in the log, whether or not it is committed. */
   readonly voters: readonly Voter[];
   readonly peers: Pairs<Presence>;
-  /** Nodes that were removed from the district, as far as this node knows. Sorted. */
+  /** Sorted ids of the nodes that this node has seen removed from the district. */
   readonly dismissed: readonly string[];
   readonly ticket: number;
-  /** When this node became leader. A peer that it has not met since counts as gone from then on. */
+  /**
+   * Local time at which this node became leader. A peer that it has never seen counts as absent
+   * since that time.
+   */
   readonly ledAt: number;
 }
 
@@ -52,7 +55,10 @@ export type Events =
   | FactAs<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
   | FactAs<'contract.changed'>;
 
-/** The next change that the leader should propose, if any. */
+/**
+ * Returns the next membership change that the leader should propose, or undefined if none is
+ * needed.
+ */
 export const nextChange = (context: Context, now: number): Command | undefined => {
   const { id, store, state, voters, peers, timing } = context;
   const departed = state.members.find(({ node }) => valueAt(peers, node)?.standing === 'departed');
@@ -77,19 +83,20 @@ export const nextChange = (context: Context, now: number): Command | undefined =
     return { kind: 'voters.change', voters: [...voters, { node, store: of }] };
   }
   const gone = voters.filter((voter) => !isHere(voter) && isSettled(voter));
-  // A founder that died before it enrolled has not left. It counts as dead, like any other.
+  // An initial voter that crashed before enrolling has not left the district. It is treated like
+  // any other dead voter.
   const hasLeft = ({ node }: Voter) =>
     !state.members.some((member) => member.node === node) &&
     (context.dismissed.includes(node) || valueAt(peers, node)?.standing === 'departed');
-  // Voters that have left go first, because a dead one may have to stay.
+  // Remove voters that have left first, because a dead voter may have to be retained.
   const dead = gone.find(hasLeft) ?? gone[0];
-  // First a learner becomes a voter, then a dead voter is removed.
+  // A replacement learner is promoted before a dead voter is removed.
   const isEnough = living.length >= Math.max(target, VOTERS_KEPT) || voters.length > VOTERS_MAX;
   if (dead && (hasLeft(dead) || isEnough) && living.length * 2 > voters.length - 1) {
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== dead) };
   }
-  // Founders vote before they enrol, so the difference does not mean that there are too many
-  // voters.
+  // Initial voters can vote before they enrol, so shrink the voter set only when every voter is a
+  // live, enrolled member.
   const isSure = ready.filter(isVoter).length === voters.length;
   if (isSure && voters.length > target) {
     const last = voters.findLast(({ node }) => node !== id);
@@ -106,6 +113,10 @@ const dismissedAfter = (dismissed: readonly string[], command: Command): readonl
 
 const WAKE = 'electorate:look';
 
+/**
+ * Manages the voter set while this node is leader. Promotes learners and removes dead or departed
+ * voters, one at a time, aiming for an odd number of at most seven voters.
+ */
 export const electorateMachine = setup({
   types: {} as { input: ElectorateInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -180,7 +191,8 @@ export const electorateMachine = setup({
       entry: [assign({ ledAt: ({ event }) => event.at }), 'scheduleCheck'],
       on: {
         'clock.due': { guard: 'isCheck', actions: ['proposeChange', 'scheduleCheck'] },
-        // A goodbye is handled at once.
+        // Restart the check timer. The next check removes a peer that left gracefully, without
+        // waiting for `settleMs`.
         'membership.left': { actions: ['notePeer', 'scheduleCheck'] },
         'election.elected': {
           guard: ({ context, event }) => event.leader !== context.id,

@@ -1,41 +1,45 @@
 /**
- * Keeps the leader's lease, which only serves reads: while it lasts, the leader answers from its
- * own state without a round for each read (Ongaro's thesis, sections 6.4 and 6.4.1). A round starts
- * only when a read is requested and no lease is running, so an idle cluster sends nothing.
+ * Leader lease for reads. While the lease is valid, the leader serves reads from its local state
+ * without a quorum round for each one (Ongaro's dissertation, sections 6.4 and 6.4.1). A renewal
+ * round starts only when a read arrives and there is no valid lease, so an idle cluster sends
+ * nothing.
  *
- * What it guarantees: leased reads of one cluster never go back, whichever node answers them.
- * Suppose a leader of term t holds a lease that it won by a round, and another leader is elected in
- * a later term.
- * - A round counts when a majority of the voters in force at the count has granted it, each of them
- *   while it was in exactly term t. Some voter both granted it and voted for the later leader, or
- *   for one between them, because majorities overlap. Where the voters have changed so much that
- *   they need not overlap, the change was appended after the round was sent, and the later leader
- *   was elected after the change.
- * - That voter granted before it voted: it receives `election.advanced` before its vote is written,
- *   so before the vote is sent, and in a later term it grants nothing. Votes are durable, so a
- *   restart does not take it back to term t.
- * - So every round that won the former lease was sent before the later leader was elected. The
- *   former lease ends `leaseMs` after the sending, on the former leader's clock. The later leader
- *   serves no leased read until `leaseMs`, stretched by what one clock may gain on the other, have
- *   passed on its own clock since its election. By then the former lease has ended.
- * - After a change of the contract, the later leader waits for the longest lease of all contracts
- *   in its log. The former leader's is among them, because that leader had applied, and so
- *   committed, the contract that set its lease.
- * - The later leader has every committed entry, and answers only once an entry of its own term is
- *   committed. That entry comes after everything that the former leader committed, so the later
- *   leader's index is no lower.
- * - A read reflects the instant at which it was requested, or at which the grant that won its round
- *   arrived. An answer that arrives late may be older than one that its reader already has.
+ * Guarantee: lease reads in one cluster are monotonic, whichever node serves them. Suppose that the
+ * leader of term t holds a lease, and another leader is elected in a later term.
  *
- * What it does not guarantee: a new leader commits at once. So until the former lease ends, the
- * former leader may answer without the entries that the new one has committed. A reader that needs
- * more proposes a command.
+ * - A round succeeds when a majority of the current voter set has granted it, each voter while in
+ *   exactly term t. Because majorities overlap, some voter both granted the round and voted for the
+ *   later leader or for an intermediate one. If the voter set has changed so much that the
+ *   majorities need not overlap, the change was appended after the round was sent, and the later
+ *   leader was elected after the change.
+ * - That voter granted the round before it voted. Its lease machine receives `election.advanced`
+ *   before the vote is persisted, and therefore before the vote is sent, and it grants nothing for
+ *   term t after that. Votes are durable, so a restart does not return the voter to term t.
+ * - Every round that won the old lease was therefore sent before the later leader was elected. The
+ *   old lease expires `leaseMs` after the round was sent, on the old leader's clock. After its
+ *   election, the later leader serves no lease read for `leaseMs` plus the maximum relative clock
+ *   drift, measured on its own clock. By then the old lease has expired.
+ * - After a change of the cluster configuration (`contract`), the later leader waits for the
+ *   longest lease of any configuration in its log. That includes the old leader's lease, because
+ *   the old leader had applied, and therefore committed, the configuration that defined it.
+ * - The later leader has every committed entry, and serves reads only after an entry of its own
+ *   term is committed. That entry follows everything that the old leader committed, so the later
+ *   leader's read index is never lower.
+ * - A read reflects the state at the time of the request, or at the arrival of the grant that
+ *   completed its round. A delayed response may be older than one that the reader already has.
  *
- * All deadlines are time stamps of events. A round counts from the stamp of the event that started
- * it, which is never later than the sending, so a late timer cannot lengthen a lease.
+ * Not guaranteed: reads of the latest commit. A new leader commits immediately, so until the old
+ * lease expires, the old leader may serve reads that lack the new leader's entries. A reader that
+ * needs a stronger guarantee must propose a command.
  *
- * Rejected: a lease renewed by every heartbeat, which would make safety depend on the failure
- * detector's traffic; a lease that keeps voters from voting, which would delay every failover.
+ * All deadlines are computed from event timestamps. A lease is measured from the timestamp of the
+ * event that started its round, which is never later than the actual send, so a late timer cannot
+ * extend a lease.
+ *
+ * Rejected alternatives:
+ * - Renewing the lease with every heartbeat, which would make safety depend on failure detector
+ *   traffic.
+ * - A lease that blocks voters from voting, which would delay every failover.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
@@ -51,9 +55,11 @@ import { type Longest, longer } from '../../protocol/cluster/timing-change.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
-/** Reads that may wait for one round. Further ones are asked to retry. */
+/**
+ * Maximum number of reads that can wait for a lease renewal. Further reads get a retryable error.
+ */
 const READS_MAX = 64;
-/** Rounds for the same reads before they are asked to retry. */
+/** Maximum number of renewal rounds before the waiting reads get a retryable error. */
 const ROUNDS_MAX = 3;
 const WAKE = 'lease:round';
 
@@ -67,25 +73,28 @@ export interface Context extends LeaseInput {
   readonly term: number;
   readonly leader: string | null;
   readonly voters: readonly Voter[];
-  /** The last committed entry. */
+  /** Index and term of the last committed entry. */
   readonly commit: { readonly index: number; readonly term: number };
-  /** The longest lease that any leader of this cluster may have had. */
+  /** The longest lease that any leader of this cluster may have held. */
   readonly longest: Longest;
-  /** As leader: until this instant a former lease may still be running. */
+  /**
+   * Leader only: reads are blocked until this time, because a previous leader's lease may still be
+   * valid.
+   */
   readonly barredUntilMs: number;
-  /** As leader: our lease ends at this instant; null if there is none. */
+  /** Leader only: expiry time of this node's lease, or null if it has no lease. */
   readonly untilMs: number | null;
   readonly round: number;
-  /** When the event arrived that started the round. */
+  /** Timestamp of the event that started the current renewal round. */
   readonly sentAt: number;
-  /** Rounds started for the waiting reads. */
+  /** Number of renewal rounds started for the waiting reads. */
   readonly rounds: number;
-  /** Nodes that granted this round. Only voters are counted. */
+  /** Nodes that have granted the current renewal round. Only voters count towards the majority. */
   readonly granted: readonly Voter[];
   readonly waiting: readonly Read[];
 }
 
-/** A requested read, by its owner and the owner's ticket. */
+/** A read request, identified by its owner and the owner's ticket. */
 interface Read {
   readonly owner: string;
   readonly ticket: number;
@@ -98,13 +107,16 @@ export type Events =
   | FactAs<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
   | FactAs<'contract.changed'>;
 
-/** How long a new leader waits: a former lease on the slowest clock, measured on the fastest. */
+/**
+ * Returns how long a new leader must wait before serving reads: the duration of a previous lease on
+ * the slowest clock, as measured by the fastest clock.
+ */
 export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: Longest): number =>
   (leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax);
 
 /**
- * The longest lease after this entry. A contract counts from its first step on, before any leader
- * has a lease of that length.
+ * Updates the longest known lease from a committed entry or snapshot. A new cluster configuration
+ * counts from its prepare phase, before any leader can hold a lease of the new length.
  */
 const longestBy = (known: Longest, event: Learned): Longest => {
   if (event.type === 'replica.restored') {
@@ -118,19 +130,19 @@ const longestBy = (known: Longest, event: Learned): Longest => {
 };
 type Learned = FactAs<'replica.committed' | 'replica.restored'>;
 
-/** Why this leader may not serve a read yet; undefined if it may. */
+/** Returns the reason why this leader cannot serve reads yet, or undefined if it can. */
 const reasonToWait = (
   { term, commit, barredUntilMs }: Context,
   now: number,
 ): string | undefined => {
-  if (now < barredUntilMs) return 'the lease of a former leader may not have run out';
-  return commit.term === term ? undefined : 'nothing of this term is committed yet';
+  if (now < barredUntilMs) return 'the lease of a previous leader may not have expired yet';
+  return commit.term === term ? undefined : 'no entry of the current term is committed yet';
 };
 
 const includesVoter = (voters: readonly Voter[], { node, store }: Voter): boolean =>
   voters.some((voter) => voter.node === node && voter.store === store);
 
-/** A fixed order, whichever grant came first. */
+/** Orders grants by node and store, so that the context does not depend on their arrival order. */
 const byNode = (a: Voter, b: Voter) =>
   a.node < b.node || (a.node === b.node && a.store < b.store) ? -1 : 1;
 
@@ -153,6 +165,10 @@ const answerRead = ({ owner, ticket }: Read, { commit }: Context): Emitted => ({
 
 const noWaitingReads = { waiting: [], granted: [], rounds: 0 };
 
+/**
+ * Leader lease for monotonic reads. Responds to each `lease.ask` with `lease.answered`, which
+ * carries the commit index to read at, or a retryable error if this node cannot serve the read.
+ */
 export const leaseMachine = setup({
   types: {} as { input: LeaseInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -164,8 +180,8 @@ export const leaseMachine = setup({
     isHeld: ({ context, event }) => context.untilMs !== null && event.at < context.untilMs,
     isFull: ({ context }) => context.waiting.length >= READS_MAX,
     /**
-     * Only in exactly this term: in a later one, this node may already have voted for another
-     * leader.
+     * A voter grants a lease only in exactly its current term. In a later term it may already have
+     * voted for another leader.
      */
     mayGrant: ({ context, event }) => {
       assertEvent(event, 'lease.renew');
@@ -179,10 +195,7 @@ export const leaseMachine = setup({
         !includesVoter(context.granted, { node: event.from, store: event.store })
       );
     },
-    /**
-     * A majority must have granted in time: one that is complete only after the end of the lease
-     * has won nothing.
-     */
+    /** True if a majority has granted the round before the requested lease would expire. */
     isWon: ({ context, event }) => {
       const { voters, granted, sentAt, timing } = context;
       const count = voters.filter((voter) => includesVoter(granted, voter)).length;
@@ -217,16 +230,19 @@ export const leaseMachine = setup({
     takeOffice: assign(({ context, event }) => ({
       barredUntilMs: event.at + formerLeaseMs(context.longest),
     })),
-    /** Asks waiting readers to retry, because this node serves no more reads in this term. */
+    /**
+     * Rejects the waiting reads with a retryable error, because this node serves no more reads in
+     * this term.
+     */
     rejectWaiting: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ untilMs: null, ...noWaitingReads });
       for (const read of context.waiting)
-        enqueue.emit(rejectRead(read, 'this node leads no longer'));
+        enqueue.emit(rejectRead(read, 'this node is no longer the leader'));
     }),
     rejectAsFollower: enqueueActions(({ context: { leader, id }, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
       const isKnown = leader !== null && leader !== id;
-      enqueue.emit(rejectRead(event, isKnown ? `${leader} leads` : 'no leader is known'));
+      enqueue.emit(rejectRead(event, isKnown ? `the leader is ${leader}` : 'no leader is known'));
     }),
     rejectBarred: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
@@ -276,7 +292,7 @@ export const leaseMachine = setup({
     rejectUnanswered: enqueueActions(({ context, enqueue }) => {
       enqueue.assign(noWaitingReads);
       for (const read of context.waiting) {
-        enqueue.emit(rejectRead(read, 'no majority of the voters answers'));
+        enqueue.emit(rejectRead(read, 'no response from a majority of voters'));
       }
     }),
   },
@@ -309,8 +325,8 @@ export const leaseMachine = setup({
     'replica.configured': { actions: 'noteVoters' },
     'lease.ask': { actions: 'rejectAsFollower' },
     'lease.renew': { guard: 'mayGrant', actions: 'grant' },
-    // The lease must end before the handover is sent. Both machines receive this event before any
-    // answer to it goes out.
+    // The lease must end before leadership is transferred. The lease and replica machines both
+    // receive `node.stopping` before any resulting message is sent.
     'node.stopping': '.stopping',
   },
   states: {
@@ -327,9 +343,9 @@ export const leaseMachine = setup({
         ],
       },
       states: {
-        /** No read is waiting. A lease may be running. */
+        /** No reads are waiting. The lease may or may not be valid. */
         quiet: {},
-        /** A round is under way. */
+        /** A lease renewal round is in progress. */
         renewing: {
           entry: 'beginRound',
           always: { guard: 'isWon', target: 'quiet', actions: 'win' },
@@ -344,7 +360,7 @@ export const leaseMachine = setup({
         },
       },
     },
-    /** A stopping node serves no reads, whether or not it still leads. */
+    /** A stopping node serves no reads, even if it is still the leader. */
     stopping: {
       on: {
         'election.advanced': { actions: 'noteTerm' },

@@ -1,11 +1,11 @@
 /**
- * The log as plain data: the entries after the point that the snapshot covers. Indices start at 1;
- * index 0 with term 0 stands for the founding of the cluster (Raft section 5.3).
+ * The Raft log as immutable plain data: the entries that have not been compacted. Indices start at
+ * 1 (Raft section 5.3). Index 0 with term 0 represents the cluster bootstrap.
  */
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 
 export interface Log {
-  /** Index and term of the entry before the first one that is kept. */
+  /** Index and term of the entry that precedes the first retained entry. */
   readonly offset: number;
   readonly offsetTerm: number;
   readonly entries: readonly Entry[];
@@ -15,21 +15,23 @@ export const lastIndexOf = (log: Log): number => log.offset + log.entries.length
 
 export const lastTermOf = (log: Log): number => log.entries.at(-1)?.term ?? log.offsetTerm;
 
-/** The term of the entry at `index`; undefined if the log does not contain it. */
+/**
+ * Returns the term of the entry at `index`, or undefined if the log does not contain that index.
+ */
 export const termAt = (log: Log, index: number): number | undefined =>
   index === log.offset ? log.offsetTerm : log.entries[index - log.offset - 1]?.term;
 
-/** At most `max` entries after `index`. */
+/** Returns at most `max` entries after `index`. */
 export const entriesAfter = (log: Log, index: number, max: number): readonly Entry[] =>
   log.entries.slice(index - log.offset, index - log.offset + max);
 
-/** The log with everything after `index` replaced by `entries`. */
+/** Returns a copy of the log in which everything after `index` is replaced by `entries`. */
 export const replaceAfter = (log: Log, index: number, entries: readonly Entry[]): Log => {
   const isAppended = index === lastIndexOf(log);
   const kept = isAppended ? log.entries : log.entries.slice(0, index - log.offset);
   const replaced = { ...log, entries: kept.concat(entries) };
   const before = lastChanges.get(log);
-  // Logs mostly grow by one entry at a time, so only the new entries are searched.
+  // Most updates are appends, so search only the new entries for a voter change.
   if (isAppended && before !== undefined) {
     const last = lastChangeAmong(entries);
     lastChanges.set(replaced, last < 0 ? before : kept.length + last);
@@ -38,7 +40,8 @@ export const replaceAfter = (log: Log, index: number, entries: readonly Entry[])
 };
 
 /**
- * The position of the last change of voters in each log. Logs are immutable, so it never changes.
+ * Caches the position of the last voter change in each log. Logs are immutable, so the cache needs
+ * no invalidation.
  */
 const lastChanges = new WeakMap<Log, number>();
 
@@ -49,7 +52,7 @@ const lastChangeAmong = (entries: readonly Entry[]): number => {
   return -1;
 };
 
-/** The position of the last change of voters among the kept entries; -1 if there is none. */
+/** Returns the position of the last voter change in `log.entries`, or -1 if there is none. */
 export const lastChangeIn = (log: Log): number => {
   const known = lastChanges.get(log);
   if (known !== undefined) return known;
@@ -58,14 +61,17 @@ export const lastChangeIn = (log: Log): number => {
   return last;
 };
 
-/** The log without the entries up to `index`, which the snapshot covers. */
+/**
+ * Returns a copy of the log without the entries up to and including `index`, which a snapshot
+ * covers.
+ */
 export const dropThrough = (log: Log, index: number): Log => ({
   offset: index,
   offsetTerm: termAt(log, index) ?? log.offsetTerm,
   entries: log.entries.slice(index - log.offset),
 });
 
-/** The key of the entry at `index` in a store. Keys sort in the order of the log. */
+/** Returns the storage key of the entry at `index`. Keys sort in log order. */
 export const logKey = (index: number): string => `log/${String(index).padStart(12, '0')}`;
-/** Sorts after every key of the log. */
+/** Upper bound for key ranges: sorts after every log key. */
 export const LOG_END = 'log/~';

@@ -1,16 +1,19 @@
 /**
- * Notices that committed entries are lost, because stores were put back from an old backup. Raft
- * relies on disks that keep what they confirmed, and such a store does not. Pure helper functions
- * for `replica.ts`.
+ * Detects the loss of committed entries after stores were restored from an old backup. Raft assumes
+ * that acknowledged writes are durable, and a restored store violates that assumption. Pure helper
+ * functions for `replica.ts`.
  *
- * The leader then lacks what a follower knows to be committed, which section 5.4.3 rules out
- * otherwise. The follower notices and tells the leader. Both report it, and replication goes on as
- * it would have done. A follower that was restarted since knows only what its snapshot contains.
+ * The symptom is a leader that lacks entries which a follower has committed. Raft's Leader
+ * Completeness property (section 5.4.3) otherwise rules that out. The follower detects the conflict
+ * and notifies the leader. Both nodes report it, and replication continues unchanged. A follower
+ * that has restarted in the meantime can only detect the loss of entries in its snapshot.
  *
- * Rejected: that such a follower keeps its log and acknowledges nothing. Where another voter is
- * down, that can cost the majority. Also rejected: that a leader says in its messages what a
- * follower had acknowledged, so that one with an old store notices before anything is lost. That
- * doubles the states that the model checker has to search.
+ * Rejected alternatives:
+ * - The follower keeps its log and stops acknowledging. If another voter is down, the cluster could
+ *   lose its quorum.
+ * - The leader includes each follower's acknowledged index in its messages, so that a follower with
+ *   a restored store detects the rollback before anything is lost. This doubles the state space of
+ *   the model checker.
  */
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { isFromOtherLeader } from './backup.ts';
@@ -18,8 +21,8 @@ import { termAt } from './log.ts';
 import type { Replica, Step } from './replica-state.ts';
 
 /**
- * As backup: adds reports to the step that entries of the leader lead to, if the leader lacks
- * committed ones. It does so once in a term.
+ * Follower only: if the leader's entries conflict with committed ones, adds a loss report and a
+ * notification for the leader to `step`. Reports at most once per term.
  */
 export const noticeLoss = (
   replica: Replica,
@@ -38,7 +41,7 @@ export const noticeLoss = (
   };
 };
 
-/** Whether the leader has another entry in the place of a committed one. */
+/** True if the leader has a different entry at an index that this replica has committed. */
 const isContradicted = (
   { log, commit }: Replica,
   { prevIndex, prevTerm, entries }: HeardAs<'replica.prepare'>,
@@ -47,18 +50,22 @@ const isContradicted = (
   const terms = [prevTerm, ...entries.map(({ term }) => term)];
   return terms.slice(0, commit + 1 - prevIndex).some((term, k) => {
     const index = prevIndex + k;
-    // Terms never decrease, so nothing before the kept entries has a later term than theirs.
+    // Terms never decrease along the log, so a compacted entry cannot have a term above
+    // `offsetTerm`.
     return index < log.offset ? term > log.offsetTerm : term !== termAt(log, index);
   });
 };
 
-/** What both nodes report: `follower` has committed entries up to `index`, and `leader` has not. */
+/**
+ * Builds the event that both nodes emit when `leader` lacks entries that `follower` has committed
+ * up to `index`.
+ */
 export const lossReport = (index: number, follower: string, leader: string): Emitted => ({
   type: 'replica.refused',
   peer: leader,
   reason:
-    `it leads without entries up to ${index}, which ${follower} knows to be committed: a store was ` +
-    `put back from an old backup. Agree again on what is missing, and start ${follower} with an ` +
-    'empty store when all others run',
+    `the leader lacks entries up to index ${index} that ${follower} has committed: a store was ` +
+    'restored from an old backup. Resubmit the lost changes, and restart ' +
+    `${follower} with an empty store once all other nodes are running`,
   code: 'entriesLost',
 });

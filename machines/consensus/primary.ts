@@ -1,8 +1,9 @@
 /**
- * The primary's half of `replica.ts`: orders commands, multicasts them once, and counts the voters'
- * acknowledgements. Pure helper functions; `catch-up.ts` sends again what was lost.
+ * Leader side of log replication: orders commands, multicasts each entry once, and counts the
+ * voters' acknowledgements. Pure helper functions for `replica.ts`; retransmission is in
+ * `catch-up.ts`.
  *
- * Only entries of the primary's own term are committed by counting (Raft section 5.4.2).
+ * Only entries of the leader's own term are committed by counting replicas (Raft section 5.4.2).
  */
 
 import {
@@ -28,14 +29,19 @@ import {
 } from './replica-state.ts';
 
 /**
- * Uncommitted entries that may exist at once. Further commands are refused until some are
- * committed.
+ * Maximum number of uncommitted entries. Further commands are rejected until some entries commit.
  */
 export const UNCOMMITTED_MAX = 1024;
-/** Writes that may be under way at once. Entries that arrive meanwhile share the next one. */
+/**
+ * Maximum number of disk writes in flight. Entries appended in the meantime are batched into the
+ * next write.
+ */
 const WRITES_MAX = 2;
 
-/** Starts a term with an entry of its own, because only such an entry commits the earlier ones. */
+/**
+ * Starts a term by appending a `term.open` entry (Raft's no-op), because entries of earlier terms
+ * can only be committed through an entry of the current term.
+ */
 export const openTerm = (replica: Replica, term: number): Step => {
   const opened: Replica = {
     ...replica,
@@ -50,7 +56,10 @@ export const openTerm = (replica: Replica, term: number): Step => {
   return flush(withEntry(opened, { kind: 'term.open', leader: replica.id }));
 };
 
-/** Appends `command`, or returns why not. It neither sends nor writes. */
+/**
+ * Validates `command` and appends it to the in-memory log, or returns the reasons for rejecting it.
+ * Sending and persisting are left to `flush`.
+ */
 export const propose = (
   replica: Replica,
   command: Command,
@@ -62,7 +71,8 @@ export const propose = (
 };
 
 /**
- * The index of the appended command, or why it was refused. If `transient`, a retry may succeed.
+ * The log index of an accepted command, or the reasons for its rejection. If `transient` is true, a
+ * retry may succeed.
  */
 export interface Verdict {
   readonly problems: readonly string[];
@@ -77,26 +87,32 @@ const checkCommand = (replica: Replica, command: Command): Verdict => {
   const { log, commit, term } = replica;
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
-  if (command.kind === 'term.open') return reject(['only a new leader opens a term']);
+  if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
   if (isOnTimescale(command) && command.term !== term) {
-    // A leader's grants may only stand in its own log, because the next leader relies on all rights
-    // having been proposed before its own term. So grants of other nodes are not accepted.
-    return reject([`the timescale of term ${command.term} is not that of term ${term}`]);
+    // A grant may only be appended in the term that issued it, because the next leader relies on
+    // all earlier rights of way having been proposed before its own term. Grants from other leaders
+    // are therefore rejected.
+    return reject([
+      `the command uses the timescale of term ${command.term}, but the current term is ${term}`,
+    ]);
   }
   if (command.kind === 'contract.prepare') {
-    // The log does not contain the contract that was in force before the first change.
+    // Check against the local timing, because the log does not contain the initial cluster
+    // configuration.
     const problems = notInForce(replica.timing, command.from);
     if (problems.length > 0) return reject(problems);
   }
   if (command.kind === 'voters.change') {
-    // Raft's single-server membership changes, with the correction of July 2015 (raft-dev): an
-    // entry of the leader's own term must be committed, and so must the previous change.
-    if (termAt(log, commit) !== term) return retryLater('nothing of this term is committed yet');
+    // Raft's single-server membership change, with the fix from July 2015 (raft-dev): an entry of
+    // the leader's own term and the previous voter change must both be committed first.
+    if (termAt(log, commit) !== term)
+      return retryLater('no entry of the current term is committed yet');
     const pending = entriesAfter(log, commit, Number.POSITIVE_INFINITY);
     if (pending.some((entry) => entry.command.kind === 'voters.change')) {
-      return retryLater('another change of voters is under way');
+      return retryLater('another voter change is in progress');
     }
-    if (command.voters.length > VOTERS_MAX + 1) return reject([`at most ${VOTERS_MAX} voters`]);
+    if (command.voters.length > VOTERS_MAX + 1)
+      return reject([`a cluster can have at most ${VOTERS_MAX} voters`]);
   }
   return reject(problemsOf(tentativeState(replica), command));
 };
@@ -107,7 +123,8 @@ const isOnTimescale = (command: Command) =>
   command.kind === 'right.rest';
 
 /**
- * Sends and writes the entries appended since the last time, unless enough writes are under way.
+ * Persists and multicasts the entries appended since the last flush, unless `WRITES_MAX` writes are
+ * in flight.
  */
 export const flush = (replica: Replica): Step => {
   const last = lastIndexOf(replica.log);
@@ -125,7 +142,10 @@ export const flush = (replica: Replica): Step => {
   return { next: { ...written.next, sent: last }, emits };
 };
 
-/** Writes the entries that were still waiting, because this node no longer leads. */
+/**
+ * Persists the entries that have not been flushed, without sending them. Called when this node
+ * stops being the leader.
+ */
 export const writeUnsent = (replica: Replica): Step => {
   const last = lastIndexOf(replica.log);
   if (replica.sent >= last) return { next: replica, emits: [] };
@@ -133,7 +153,7 @@ export const writeUnsent = (replica: Replica): Step => {
   return { next: { ...written.next, sent: last }, emits: written.emits };
 };
 
-/** The other voters that are known to have all entries of this primary. */
+/** Returns the other voters that have acknowledged the leader's entire log. */
 export const holdersOf = (replica: Replica): string[] =>
   otherVotersOf(replica)
     .filter(({ node, store }) => {
@@ -145,11 +165,17 @@ export const holdersOf = (replica: Replica): string[] =>
 const otherVotersOf = (replica: Replica) =>
   votersOf(replica).voters.filter(({ node }) => node !== replica.id);
 
-/** Whether leadership can be handed over at once. */
+/**
+ * True if leadership can be transferred immediately: another voter has the entire log, or there is
+ * no other voter.
+ */
 export const isDrained = (replica: Replica): boolean =>
   otherVotersOf(replica).length === 0 || holdersOf(replica).length > 0;
 
-/** The entries that fit one message: limited in number and in characters, but at least one. */
+/**
+ * Returns the entries after `index` that fit in one message. A batch is limited by count and by
+ * size, but an oversized first entry is still included.
+ */
 const batchAfter = (log: Log, index: number): Entry[] => {
   const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
   let chars = 0;
@@ -160,7 +186,10 @@ const batchAfter = (log: Log, index: number): Entry[] => {
   return tooMany < 0 ? entries : entries.slice(0, tooMany);
 };
 
-/** A message with the entries after an index, as many as fit. */
+/**
+ * Builds an AppendEntries message (`replica.prepare`) with as many entries after `prevIndex` as
+ * fit.
+ */
 export const prepareMessage = (replica: Replica, prevIndex: number) => ({
   type: 'replica.prepare' as const,
   term: replica.term,
@@ -170,7 +199,10 @@ export const prepareMessage = (replica: Replica, prevIndex: number) => ({
   commit: replica.commit,
 });
 
-/** A write to our own disk is done. */
+/**
+ * Handles a completed local write: flushes pending entries and advances the commit index if
+ * possible.
+ */
 export const noteWritten = (replica: Replica): Step => {
   const flushed = flush(replica);
   const counted = countAcks(flushed.next);
@@ -184,7 +216,10 @@ export const noteAck = (replica: Replica, { from, index, store }: HeardAs<'repli
   return countAcks({ ...replica, followers });
 };
 
-/** What is known of a follower. After it has lost its store, nothing is. */
+/**
+ * Returns the replication progress of a follower. Progress is reset if the follower has a new
+ * store.
+ */
 export const followerOf = ({ followers }: Replica, peer: string, store: string): Follower => {
   const known = lookUp(followers, peer);
   return known?.store === store ? known : { store, match: 0, beatIndex: -1 };
@@ -204,7 +239,8 @@ const countAcks = (replica: Replica): Step => {
     return { next: replica, emits: [] };
   }
   const committed = commitThrough(replica, index);
-  // Backups learn of the commit with the next entries, or at once if there are none.
+  // Followers learn the commit index from the next append. If no entries are pending, send it
+  // immediately.
   const isIdle = index >= lastIndexOf(committed.next.log);
   const tell = {
     type: 'wire.send' as const,

@@ -1,6 +1,6 @@
 /**
- * Majorities, the candidates' order, the comparison of two logs, and a voter's answers. Pure helper
- * functions for `election.ts`.
+ * Majority checks, candidate ranking, log comparison and vote responses. Pure helper functions for
+ * `election.ts`.
  */
 
 import type { Send, Write } from '../../protocol/cluster/event.ts';
@@ -13,7 +13,7 @@ export interface LogEnd {
   readonly lastIndex: number;
 }
 
-/** A follower's last heartbeat: when it arrived, and the follower's last index. */
+/** A follower's latest heartbeat: its arrival time, and the follower's store id and last index. */
 export interface FollowerReport {
   readonly at: number;
   readonly store: string;
@@ -28,17 +28,23 @@ interface Self {
 
 export const logEnd = ({ lastTerm, lastIndex }: LogEnd): LogEnd => ({ lastTerm, lastIndex });
 
-/** A voter is a node with its store: a node that has lost its disk is no longer that voter. */
+/**
+ * True if this node is a voter. A voter is identified by node id and store id, so a node that has
+ * lost its disk is no longer the same voter.
+ */
 export const isVoter = ({ voters, id, store }: Self): boolean =>
   voters.some((voter) => voter.node === id && voter.store === store);
 
-/** The votes of a round before any answer: the node's own, if it is a voter. */
+/** Returns the initial votes of an election round: the node's own vote, if it is a voter. */
 export const ownVote = (self: Self): string[] => (isVoter(self) ? [self.id] : []);
 
 export const isMajority = (count: number, { voters }: Pick<Self, 'voters'>): boolean =>
   count * 2 > voters.length;
 
-/** Section 5.4.1: the later last term wins; with equal terms, the longer log. */
+/**
+ * Raft's up-to-date check (section 5.4.1): the log with the higher last term wins, and on a tie the
+ * longer log wins.
+ */
 export const isUpToDate = (theirs: LogEnd, mine: LogEnd): boolean =>
   theirs.lastTerm > mine.lastTerm ||
   (theirs.lastTerm === mine.lastTerm && theirs.lastIndex >= mine.lastIndex);
@@ -48,13 +54,15 @@ interface Line extends Self {
   readonly lost: string | null;
 }
 
-/** How many voters have their turn before this one, in the order that the attempt rotates. */
+/**
+ * Returns the number of voters that campaign before this node. The order rotates with each attempt.
+ */
 export const placeInLine = ({ attempt, lost, ...self }: Line): number => {
   const { voters, id } = self;
-  // A node that votes under two stores, one of them lost, still has only one turn.
+  // A node that is listed with two stores, one of them lost, still gets only one rank.
   const line = [...new Set(voters.map(({ node }) => node))].filter((node) => node !== lost).sort();
   const place = line.indexOf(id);
-  // A node that may not stand looks again when everybody has had a turn.
+  // A node that is not a candidate waits until every voter has had its turn, and then checks again.
   if (place < 0 || !isVoter(self)) return line.length + 1;
   return (place - (attempt % line.length) + line.length) % line.length;
 };
@@ -65,8 +73,7 @@ interface Leadership {
 }
 
 /**
- * The last heartbeat of a voter that follows this leader; undefined if it is older than
- * `leaderSilenceMs`.
+ * Returns a follower's latest heartbeat, or undefined if there is none within `leaderSilenceMs`.
  */
 export const recentReport = (
   { followers, timing }: Leadership,
@@ -78,8 +85,8 @@ export const recentReport = (
 };
 
 /**
- * The voter that should lead next: one that still follows and has all entries, or else the one with
- * the most.
+ * Chooses the target of a leadership transfer among the live voters: one that has all entries, or
+ * else the one with the longest log.
  */
 export const successorOf = (
   office: Leadership & Pick<Self, 'voters'>,
@@ -100,13 +107,13 @@ interface Answer {
   readonly type: 'election.lean' | 'election.vote';
   readonly to: string;
   readonly granted: boolean;
-  /** The term that the answer is for, if it is not the voter's own. */
+  /** Term of the response. Defaults to the voter's current term. */
   readonly term?: number;
 }
 
 /**
- * The answer to a poll (pre-vote) or a claim (RequestVote). It carries the end of the voter's log,
- * so that a candidate can see why it was refused.
+ * Builds the response to a pre-vote or vote request. It includes the voter's last log term and
+ * index, so that the candidate can see why it was rejected.
  */
 export const reply = (
   voter: LogEnd & { readonly term: number; readonly store: string },
@@ -117,7 +124,9 @@ export const reply = (
   message: { type, term, store: voter.store, granted, ...logEnd(voter) },
 });
 
-/** Requests the write of a vote. The vote counts only when the write is done. */
+/**
+ * Builds the storage request that persists a vote. The vote counts only after the write completes.
+ */
 export const voteWrite = (
   ticket: number,
   vote: { readonly term: number; readonly votedFor: string },

@@ -1,6 +1,6 @@
 /**
- * The state of a replica, and what primary and backup both do with it: commit, compact and write.
- * Pure helper functions for `replica.ts`.
+ * Replica state, and the operations that leaders and followers share: commit, log compaction and
+ * persistence. Pure helper functions for `replica.ts`.
  */
 
 import type { Emitted } from '../../protocol/cluster/event.ts';
@@ -20,31 +20,36 @@ import {
   termAt,
 } from './log.ts';
 
-/** Committed entries that a new snapshot replaces. */
+/** Number of entries committed since the last snapshot that triggers log compaction. */
 const COMPACT_AFTER = 256;
-/** Entries kept before a snapshot, so that backups that are slightly behind need no snapshot. */
+/**
+ * Number of entries retained before a snapshot, so that slightly lagging followers do not need the
+ * snapshot.
+ */
 const TAIL = 128;
 
-/** The state at `index`, which replaces all entries up to it. */
+/** The replicated state at `index`. It replaces all entries up to that index. */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
   readonly state: State;
 }
 
-/** What the store returns after a restart. */
+/** The snapshot and log entries loaded from the store after a restart. */
 export interface StoredLog {
   readonly base: Snapshot | null;
-  /** Consecutive entries; the first has the index `first`. */
+  /** Log index of the first element of `entries`, which are consecutive. */
   readonly first: number;
   readonly entries: readonly Entry[];
 }
 
 export interface Follower {
   readonly store: string;
-  /** The follower has acknowledged that its log matches ours, on its disk, up to this index. */
+  /**
+   * Highest index that the follower has acknowledged as matching and durable (Raft's `matchIndex`).
+   */
   readonly match: number;
-  /** The last index in its last heartbeat. */
+  /** Last log index reported in the follower's latest heartbeat. */
   readonly beatIndex: number;
 }
 
@@ -56,42 +61,50 @@ export interface Replica {
   readonly leader: string | null;
   readonly base: Snapshot;
   readonly log: Log;
-  /** The state at `commit`. */
+  /** The replicated state after applying all entries up to `commit`. */
   readonly state: State;
   readonly commit: number;
-  /** The log matches that of the leader of `term` up to this index. */
+  /** Highest index known to match the log of the leader of `term`. */
   readonly matched: number;
-  /** On our disk up to this index. */
+  /** Highest index persisted on the local disk. */
   readonly durable: number;
-  /** Handed to the network and the disk up to this index. */
+  /** Highest index that has been passed to the network and to storage. */
   readonly sent: number;
   readonly ticket: number;
-  /** Writes under way: when `ticket` is written, the log is durable up to `index`. */
+  /** Writes in flight. When the write with `ticket` completes, the log is durable up to `index`. */
   readonly writes: readonly { readonly ticket: number; readonly index: number }[];
   readonly followers: Readonly<Record<string, Follower>>;
-  /** Requests sent to the primary, by our ticket. */
+  /**
+   * Requests forwarded to the leader. `sent` is the ticket used on the wire, and `ticket` is the
+   * owner's.
+   */
   readonly asked: readonly {
     readonly sent: number;
     readonly owner: string;
     readonly ticket: number;
   }[];
-  /** When this replica last requested missing entries; null if it may do so at once. */
+  /**
+   * Time of the last request for missing entries, or null if the next request is not rate-limited.
+   */
   readonly nackedAt: number | null;
-  /** As primary: the snapshot that a follower is fetching. */
+  /** Leader only: the serialised snapshot that is being sent to followers. */
   readonly serving: { readonly index: number; readonly term: number; readonly text: string } | null;
-  /** As backup: the parts of the snapshot that have arrived. */
+  /** Follower only: the snapshot data received so far. */
   readonly fetched: { readonly index: number; readonly text: string };
-  /** As backup: the last term in which it reported that committed entries are lost. */
+  /** Follower only: the last term in which this node reported lost committed entries. */
   readonly lossIn?: number;
 }
 
-/** The result of a step: the new state, and the events to emit. */
+/** The result of a replica transition: the next state and the events to emit. */
 export interface Step {
   readonly next: Replica;
   readonly emits: readonly Emitted[];
 }
 
-/** The voters in force: those of the last change in the log, committed or not. */
+/**
+ * Returns the current voter set: that of the last voter change in the log, whether or not it is
+ * committed.
+ */
 export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; index: number } => {
   const last = lastChangeIn(log);
   const change = log.entries[last]?.command;
@@ -101,16 +114,23 @@ export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; in
   return { voters: base.state.voters, index: base.index };
 };
 
-/** The voters before a change that may not be committed yet; empty if there is no such change. */
+/**
+ * Returns the voter set before an uncommitted voter change, or an empty list if no change is
+ * pending.
+ */
 const formerVotersOf = ({ state }: Replica, voters: readonly Voter[]): readonly Voter[] => {
-  // The state has them sorted; an entry has them in the leader's order.
+  // Compare as sets: the state stores voters sorted, whereas an entry lists them in the leader's
+  // order.
   const isAmong = ({ node, store }: Voter) =>
     voters.some((voter) => voter.node === node && voter.store === store);
   const isSame = state.voters.length === voters.length && state.voters.every(isAmong);
   return isSame ? [] : state.voters;
 };
 
-/** The event that reports the voters, if there are any. */
+/**
+ * Builds the `replica.configured` event that reports the voter set. Returns no event if there are
+ * no voters.
+ */
 export const configurationEvents = (replica: Replica): Emitted[] => {
   const { voters, index } = votersOf(replica);
   if (voters.length === 0) return [];
@@ -120,12 +140,13 @@ export const configurationEvents = (replica: Replica): Emitted[] => {
 };
 
 /**
- * The state at the end of each log, and the snapshot that the log begins with. A primary checks each
- * command against it, and would otherwise apply all that waits again for each.
+ * Caches the state at the end of each log, with the snapshot that it is based on. The leader
+ * validates each command against this state, and would otherwise reapply all uncommitted entries
+ * every time.
  */
 const states = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
 
-/** The state with the uncommitted entries applied too. */
+/** Returns the state that results from also applying the uncommitted entries. */
 export const tentativeState = ({ base, state, log, commit }: Replica): State => {
   const known = states.get(log);
   if (known?.base === base) return known.state;
@@ -137,7 +158,7 @@ export const tentativeState = ({ base, state, log, commit }: Replica): State => 
   return reached;
 };
 
-/** The replica with another entry of its term at the end of its log. */
+/** Returns a copy of the replica with `command` appended to its log in the current term. */
 export const withEntry = (replica: Replica, command: Command): Replica => {
   const { base, term } = replica;
   const last = lastIndexOf(replica.log);
@@ -148,8 +169,8 @@ export const withEntry = (replica: Replica, command: Command): Replica => {
 };
 
 /**
- * Commits up to `index`: applies each entry, reports it with the state it leads to, and compacts
- * the log if it is long enough.
+ * Commits up to `index`: applies each entry, emits it with the resulting state, and compacts the
+ * log if it is long enough.
  */
 export const commitThrough = (replica: Replica, index: number): Step => {
   if (index <= replica.commit) return { next: replica, emits: [] };
@@ -191,7 +212,7 @@ const compact = (replica: Replica): Step => {
   };
 };
 
-/** Writes the log from index `from` on, and first removes what the disk has from there on. */
+/** Persists the log from index `from` onwards, after truncating the stored log at that index. */
 export const writeFrom = (replica: Replica, from: number): Step => {
   const ticket = replica.ticket + 1;
   const last = lastIndexOf(replica.log);
@@ -199,7 +220,8 @@ export const writeFrom = (replica: Replica, from: number): Step => {
     key: logKey(from + k),
     value,
   }));
-  // Earlier writes of replaced entries no longer prove that anything after `from` is durable.
+  // Earlier writes may contain replaced entries, so they now only prove durability up to `from -
+  // 1`.
   const standing = replica.writes.map((write) => ({
     ...write,
     index: Math.min(write.index, from - 1),
@@ -224,8 +246,7 @@ export const writeFrom = (replica: Replica, from: number): Step => {
 };
 
 /**
- * Adds the events that tell the other machines where the log ends and who votes, if that has
- * changed.
+ * Adds the events that notify the other machines of a changed log end, commit index or voter set.
  */
 export const reportChanges = (before: Replica, { next, emits }: Step): Step => {
   if (next === before) return { next, emits };
@@ -244,7 +265,7 @@ export const reportChanges = (before: Replica, { next, emits }: Step): Step => {
 
 const haveSameVoters = (before: Replica, next: Replica): boolean => {
   const [voted, vote] = [votersOf(before).voters, votersOf(next).voters];
-  // Nearly always they are the same lists.
+  // Fast path: the voter lists are almost always the same objects.
   if (voted === vote && before.state.voters === next.state.voters) return true;
   return (
     areSameVoters(voted, vote) &&
@@ -253,9 +274,9 @@ const haveSameVoters = (before: Replica, next: Replica): boolean => {
 };
 
 /**
- * The end of the log as the other machines see it. Entries that a primary has not yet handed to
- * disk and network do not count: nobody has acknowledged them, so no vote may depend on them, and
- * one event then reports all of them.
+ * Returns the end of the log as reported to the other machines. Entries that the leader has not
+ * flushed yet are excluded: no node has acknowledged them, so no vote may depend on them. The flush
+ * then reports them all in a single event.
  */
 const reportedEnd = ({ id, leader, log, sent, matched }: Replica) => {
   const last = lastIndexOf(log);

@@ -1,24 +1,25 @@
 /**
- * Replicates the district's log: the primary orders commands and multicasts them, backups
- * acknowledge what is on their disks, and a majority of the voters commits. It is primary-backup
- * replication with Raft's log rules (Ongaro and Ousterhout 2014, sections 5.3, 5.4 and 7).
+ * Log replication: the leader orders commands and multicasts them, followers acknowledge the
+ * entries that they have persisted, and an entry commits once a majority of voters has it. This is
+ * primary-backup replication with Raft's log rules (Ongaro and Ousterhout 2014, sections 5.3, 5.4
+ * and 7). The states `primary` and `backup` correspond to Raft's leader and follower.
  *
  * Safety:
- * - A backup accepts entries only where their predecessor matches.
- * - It acknowledges only what is on its disk and matches the primary's log.
- * - The term of an acknowledgement is never older than the term this node has voted in: the replica
- *   receives `election.advanced` before the vote is sent and, after a restart, before the first
- *   message.
+ * - A follower accepts entries only if the preceding entry matches.
+ * - A follower acknowledges only entries that are on its disk and match the leader's log.
+ * - An acknowledgement never has a lower term than the node's last vote. The replica receives
+ *   `election.advanced` before the vote is sent and, after a restart, before the first message.
  *
  * Departures from Raft:
- * - Entries are multicast once. A backup that lacks some requests them (a negative
- *   acknowledgement).
- * - The failure detector's heartbeat serves as the leader's too: it carries term, leader, last and
- *   committed index. Empty prepares with acknowledgements would cost every node one message more.
- * - A node that is far behind fetches the snapshot in parts, at its own pace.
- * - A leader that stops refuses commands and sends the uncommitted entries again. It hands over
- *   when one voter has acknowledged all of them, or after half of the time that membership waits
- *   for it.
+ * - Entries are multicast once. A follower requests missing entries with a negative
+ *   acknowledgement.
+ * - The failure detector's heartbeat doubles as the leader's heartbeat: it carries the term,
+ *   leader, last index and commit index. Empty AppendEntries with acknowledgements would cost every
+ *   node an extra message.
+ * - A node that is far behind pulls the snapshot in chunks, at its own pace.
+ * - A stopping leader rejects new commands and retransmits the uncommitted entries. It transfers
+ *   leadership when one voter has acknowledged all of them, or after half of the membership
+ *   machine's handover timeout.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Ask, Emitted, FactAs, HeardAs, Stamped } from '../../protocol/cluster/event.ts';
@@ -55,7 +56,7 @@ import {
   type StoredLog,
 } from './replica-state.ts';
 
-/** Requests of this node that may wait for the primary's answer. */
+/** Maximum number of forwarded requests that can await the leader's response. */
 const ASKED_MAX = 64;
 
 export interface ReplicaInput {
@@ -101,10 +102,12 @@ const contextOf = ({ id, store, timing, stored }: ReplicaInput): Replica => {
 
 const unchanged = (next: Replica): Step => ({ next, emits: [] });
 
-/** Whether there is a state to start from: the founders', or a snapshot. */
+/** True if the replica has a base state, from either the cluster bootstrap or a snapshot. */
 const hasBase = ({ base }: Replica) => base.state.voters.length > 0;
 
-/** An action that takes one step and reports what it changed in the log. */
+/**
+ * Wraps a pure replica transition as an XState action that also emits the resulting log changes.
+ */
 const step = (transition: (replica: Replica, event: Events) => Step) =>
   enqueueActions<Replica, Events, undefined, Events, never, never, never, never, Emitted>(
     ({ context, event, enqueue }) => {
@@ -123,7 +126,7 @@ const withDurable = (replica: Replica, event: FactAs<'storage.written'>): Replic
   };
 };
 
-/** Answers a request of this node or of another one. */
+/** Builds the response to a local or forwarded request. */
 const answerRequest = (
   asked: HeardAs<'replica.propose'> | Stamped<Ask>,
   verdict: Verdict,
@@ -147,7 +150,7 @@ const answerRequest = (
     : [...emits, { type: 'replica.refused', peer: asked.from, reason }];
 };
 
-/** Forwards a request of this node to the primary, whose answer carries the ticket. */
+/** Forwards a local request to the leader. The response is matched to the request by ticket. */
 const forwardRequest = (replica: Replica, { owner, ticket, command }: Stamped<Ask>): Step => {
   const { leader, id } = replica;
   if (leader === null || leader === id) {
@@ -163,12 +166,17 @@ const forwardRequest = (replica: Replica, { owner, ticket, command }: Stamped<As
   };
 };
 
+/**
+ * Raft log replication with snapshots. Accepts commands as `replica.request` events, forwards them
+ * to the leader if necessary, and emits `replica.committed` for each committed entry, in log order.
+ */
 export const replicaMachine = setup({
   types: {} as { input: ReplicaInput; context: Replica; events: Events; emitted: Emitted },
   delays: {
     retry: ({ context }) => context.timing.retryMs,
     /**
-     * Half of the time that membership waits for the handover. The other half is for the election.
+     * Draining may take half of the membership machine's handover timeout. The other half is left
+     * for the election.
      */
     drain: ({ context }) => context.timing.probeTimeoutMs / 2,
   },
@@ -177,18 +185,24 @@ export const replicaMachine = setup({
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    /** The term is over: this replica has received a newer one since. */
+    /** True if the election result is for an older term than the replica's current term. */
     isStale: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.term < context.term;
     },
-    /** A node that joins an existing cluster has no state until it has the snapshot. */
+    /**
+     * True if this node is joining an existing cluster, in which case it has no state until it
+     * receives a snapshot.
+     */
     isJoining: ({ context, event }) => {
       assertEvent(event, 'genesis.formed');
       return !hasBase(context) && !event.voters;
     },
     hasBase: ({ context }) => hasBase(context),
-    /** Whether a leader's heartbeat carries anything new. Most do not. */
+    /**
+     * True if a leader's heartbeat carries a new term, leader, commit index or last index. Most
+     * heartbeats do not.
+     */
     isNews: ({ context: { term, leader, commit, matched }, event }) => {
       assertEvent(event, 'detector.beat');
       return (
@@ -210,7 +224,10 @@ export const replicaMachine = setup({
       assertEvent(event, 'replica.chunk');
       return event.index > context.commit;
     },
-    /** Any other node could send an invented state. */
+    /**
+     * Snapshot chunks are accepted only from the current leader, because any other node could send
+     * a forged state.
+     */
     isOfLeader: ({ context, event }) => {
       assertEvent(event, 'replica.chunk');
       return event.from === context.leader && event.term === context.term;
@@ -241,7 +258,7 @@ export const replicaMachine = setup({
       assertEvent(event, 'election.elected');
       return openTerm(replica, event.term);
     }),
-    /** Writes waiting entries although they are not sent: a log on disk has no gaps. */
+    /** Persists the unflushed entries without sending them, so that the stored log has no gaps. */
     writeUnsent: step((replica) => writeUnsent(replica)),
     followLeader: step((replica, event) => {
       assertEvent(event, 'election.elected');
@@ -316,7 +333,7 @@ export const replicaMachine = setup({
       assertEvent(event, ['replica.propose', 'replica.request']);
       return {
         next: replica,
-        emits: answerRequest(event, { problems: ['this node does not lead'], transient: true }),
+        emits: answerRequest(event, { problems: ['this node is not the leader'], transient: true }),
       };
     }),
     advance: step((replica, event) => {
@@ -338,7 +355,7 @@ export const replicaMachine = setup({
     'election.advanced': { actions: 'advance' },
   },
   states: {
-    /** Without a cluster there is no log. */
+    /** The node has not joined a cluster yet, so it has no log. */
     alone: {
       on: {
         'genesis.formed': [
@@ -372,7 +389,8 @@ export const replicaMachine = setup({
         'election.elected': [
           { guard: 'isStale' },
           { guard: 'isSelf', target: 'primary', actions: 'openTerm' },
-          // The next leader may need our acknowledgement before it has a newer snapshot for us.
+          // Abort the snapshot transfer: the new leader may need this node's acknowledgement before
+          // it has a newer snapshot to send.
           { guard: 'hasBase', target: 'backup', actions: ['followLeader', 'dropPartialSnapshot'] },
           { target: 'catchingUp', reenter: true, actions: 'followLeader' },
         ],
@@ -401,8 +419,8 @@ export const replicaMachine = setup({
       },
     },
     /**
-     * Still the primary, but accepts no more commands, so that others can catch up (thesis section
-     * 3.10).
+     * The node is still the leader but accepts no new commands, so that followers can catch up
+     * before the leadership transfer (Raft dissertation, section 3.10).
      */
     draining: {
       entry: 'resendUncommitted',

@@ -1,38 +1,45 @@
 /**
- * Keeps the cluster's time, so that offsets of plans mean the same everywhere and rights of way do
- * not overlap. A timescale is the monotonic clock of one leader plus an offset, and is named by its
- * term. A new leader continues with the offset it had, so that lamps do not jump when leaders
- * change. Wall clocks play no part.
+ * Clock synchronisation. Provides a cluster time, so that plan offsets mean the same on every node
+ * and rights of way do not overlap. A timescale is one leader's monotonic clock plus an offset, and
+ * is identified by that leader's term. A new leader keeps the offset that it last estimated, so
+ * that signal timing does not jump on a leader change. Wall clocks are not used.
  *
- * A node learns the offset from the best of its recent round trips (Cristian, "Probabilistic clock
- * synchronization", Distributed Computing 1989). The bound is half that round trip, and grows with
- * the age of the sample, counted from the question, by what both clocks may drift. Estimates of
- * earlier timescales are kept, because each right of way is judged on its own timescale. They run
- * free.
+ * A node estimates the offset from the best of its recent round trips to the leader (Cristian,
+ * "Probabilistic clock synchronization", Distributed Computing 1989). The error bound is half the
+ * round-trip time, plus the maximum drift of both clocks since the request was sent. Estimates of
+ * earlier timescales are retained, because each right of way is evaluated on the timescale in which
+ * it was granted. Those estimates are free-running: they receive no new samples.
  *
- * An answer names the incarnation of the node that asked, because every process counts time from
- * its own start. Only the leader answers, and each question once. Answers to unknown questions are
- * ignored: only this node knows when it asked.
+ * A response carries the requester's incarnation, because each process measures time from its own
+ * start. Only the leader responds, once per request. A response that matches no pending request is
+ * ignored, because only the requester can verify the send time.
  *
- * When a clock has stood still or jumped, all estimates are dropped: if the host reports it, or if
- * a round trip contradicts the estimate by more than both bounds. Answers to earlier questions are
- * ignored from then on, because they may have waited at this host while its clock stood still, and
- * would seem to have come at once.
+ * All estimates are discarded when a clock pauses or jumps, which is detected when the host reports
+ * it or when a sample differs from the estimate by more than both error bounds combined. Responses
+ * to earlier requests are then ignored, because they may have been queued on this host while its
+ * clock was paused and would show a falsely short round trip.
  *
- * Presence: once this node has settled in the cluster, each question repeats the leader's last
- * answer. So the leader knows, on its own clock and however late messages are, that the node was
- * present at the time of that answer or later. Rejected: leases that nodes grant and renew, which
- * need a promise on each node's disk and a second kind of timer for the same bound; the failure
- * detector's view, which shows who is suspected and not where a node was.
+ * Presence: once a node has settled in the cluster, each of its requests echoes the time in the
+ * leader's last response. This proves to the leader, on its own clock and regardless of message
+ * delays, that the node was present at that time or later.
+ *
+ * Rejected alternatives for presence:
+ * - Leases that nodes grant and renew. They need a persisted promise on each node and a second kind
+ *   of timer to achieve the same bound.
+ * - The failure detector's view, which shows which nodes are suspected but not when a node was in
+ *   the cluster.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate, type Sample, withEstimate } from './clock-estimate.ts';
 
-/** Questions that may still be answered: those of the last few seconds. */
+/** Maximum number of pending time requests, enough to cover the last few seconds. */
 const ASKED_MAX = 8;
-/** Round trips to keep. The best of them gives the offset. */
+/**
+ * Number of round-trip samples retained. The sample with the smallest error bound determines the
+ * offset.
+ */
 const SAMPLES_MAX = 8;
 export interface TimekeeperInput {
   readonly id: string;
@@ -43,19 +50,25 @@ export interface TimekeeperInput {
 export interface Context extends TimekeeperInput {
   readonly leader: string | null;
   readonly term: number;
-  /** Of the timescale `term`. */
+  /** Recent round-trip samples for the timescale of the current term. */
   readonly samples: readonly Sample[];
-  /** The latest ones, oldest first. */
+  /** Estimates of the most recent timescales, oldest first. */
   readonly estimates: readonly Estimate[];
-  /** Whether this node has settled in this cluster. */
+  /**
+   * True once this node has settled in the cluster: no right of way from another cluster can still
+   * affect it.
+   */
   readonly settled: boolean;
-  /** The time in the last answer of the leader of `term`; null if it has not answered. */
+  /**
+   * Cluster time in the current leader's last response, or null if that leader has not responded
+   * yet.
+   */
   readonly heardMs: number | null;
-  /** When the last questions were sent. An answer to none of them is false. */
+  /** Send times of the pending time requests. A response that matches none of them is invalid. */
   readonly asked: readonly number[];
   /**
-   * When the estimates were dropped last. Only answers to later questions are accepted. Null if
-   * never.
+   * Time at which the estimates were last discarded, or null if they never were. Only responses to
+   * later requests are accepted.
    */
   readonly voidMs: number | null;
 }
@@ -71,12 +84,14 @@ type Tell = HeardAs<'timekeeper.tell'>;
 
 const sampleOf = ({ sentMs, groupMs, at }: Tell): Sample => {
   const boundMs = (at - sentMs) / 2;
-  // The leader read its clock at some time after the question: both clocks may have drifted since.
+  // Date the sample at the time of the request: the leader read its clock at an unknown later time,
+  // so drift must be counted from then.
   return { offsetMs: groupMs - sentMs - boundMs, boundMs, takenMs: sentMs };
 };
 
 /**
- * Whether the round trip and the estimate cannot both be true, so that some clock must have jumped.
+ * True if a new sample and the current estimate differ by more than their combined error bounds,
+ * which means that a clock has jumped.
  */
 const contradicts = ({ estimates, term, timing }: Context, tell: Tell): boolean => {
   const known = estimates.find((estimate) => estimate.term === term);
@@ -89,7 +104,7 @@ const learn = ({ term, timing, ...context }: Context, tell: Tell): Partial<Conte
   const samples = [...context.samples.slice(1 - SAMPLES_MAX), sampleOf(tell)];
   const known = context.estimates.filter((estimate) => estimate.term === term);
   const bound = (sample: Sample) => boundAt(sample, tell.at, timing);
-  // The present estimate may be better than all recent samples, in spite of its age.
+  // The current estimate may have a smaller error bound than all recent samples, despite its age.
   const best = [...known, ...samples].reduce((a, b) => (bound(b) < bound(a) ? b : a));
   const estimates = withEstimate(context.estimates, { ...best, term, isOwn: false });
   const asked = context.asked.filter((sentMs) => sentMs !== tell.sentMs);
@@ -106,6 +121,10 @@ const syncedFacts = ({ estimates, timing }: Context, nowMs: number): Emitted[] =
   return [{ type: 'timekeeper.synced', offsetMs, boundMs, term, isOwn: false }];
 };
 
+/**
+ * Synchronises the node with the leader's clock by Cristian's algorithm. Emits `timekeeper.synced`
+ * with the offset and its error bound, and `timekeeper.voided` when a clock pauses or jumps.
+ */
 export const timekeeperMachine = setup({
   types: {} as { input: TimekeeperInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -118,8 +137,8 @@ export const timekeeperMachine = setup({
       return event.id === WAKE;
     },
     /**
-     * From the leader, to a question of this clock: that of an earlier incarnation started at
-     * another time.
+     * True if the response comes from the current leader and matches a pending request of this
+     * incarnation. Earlier incarnations used a clock with a different origin.
      */
     isCurrent: ({ context, event }) => {
       assertEvent(event, 'timekeeper.tell');
@@ -142,7 +161,10 @@ export const timekeeperMachine = setup({
       assertEvent(event, 'election.elected');
       return { leader: event.leader, term: event.term, asked: [], samples: [], heardMs: null };
     }),
-    /** Our own clock is the timescale. It continues from the last one that is known. */
+    /**
+     * Starts a new timescale based on the local clock. It continues from the offset of the last
+     * known timescale.
+     */
     keepTimescale: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.elected');
       const { estimates, timing } = context;
@@ -169,7 +191,8 @@ export const timekeeperMachine = setup({
     scheduleQuestion: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
       id: WAKE,
-      // The first few samples are taken quickly, because the best of several is soon good.
+      // Take the first three samples at ten times the normal rate, so that the estimate converges
+      // quickly.
       atMs: event.at + context.timing.timeSyncMs / (context.samples.length < 3 ? 10 : 1),
     })),
     answerQuestion: enqueueActions(({ context, event, enqueue }) => {
@@ -197,8 +220,8 @@ export const timekeeperMachine = setup({
     forgetTime: enqueueActions(({ event, enqueue }) => {
       const reason =
         event.type === 'clock.jumped'
-          ? `our clock stood still or jumped by ${Math.round(event.byMs)} ms`
-          : 'a round trip contradicts what was known of the time';
+          ? `the local clock paused or jumped by ${Math.round(event.byMs)} ms`
+          : 'a time sample from the leader contradicts the current clock estimate';
       enqueue.assign({ ...nothingKnown, voidMs: event.at });
       enqueue.emit({ type: 'timekeeper.voided', reason });
     }),
@@ -245,8 +268,8 @@ export const timekeeperMachine = setup({
       entry: 'keepTimescale',
       on: {
         'timekeeper.ask': { actions: 'answerQuestion' },
-        // Its clock is the timescale, which must not jump. So this leader gives no more time in its
-        // term.
+        // The leader's clock defines the timescale, which must not jump. After a clock jump, the
+        // leader stops serving time for the rest of its term.
         'clock.jumped': { target: 'unsynced', actions: 'forgetTime' },
       },
     },

@@ -1,21 +1,29 @@
 /**
- * Decides whose contract a node accepts: the same one, one that was in force before, or the one
- * that comes next. Pure helper functions for `membership.ts`.
+ * Decides whether a peer's cluster configuration (`contract`) is acceptable: it must be the active
+ * one, a former one or the pending one. Pure helper functions for `membership.ts`.
  *
- * Two contracts are compatible when one chain of committed changes leads from one to the other,
- * because a node with either of them learns the other from the log. A node starts with the contract
- * in its store, whatever its file says. Until it has read the log it may measure by an earlier
- * contract: that can cost a false suspicion, but neither agreement nor a right of way depends on
- * it. In another group, a node accepts only the contract of its own file, because it would start
- * with that one there: its store is emptied on the way, and with it what it knows of changes.
+ * Two configurations are compatible if a chain of committed changes leads from one to the other,
+ * because a node that has either one learns the other from the log. A node starts with the
+ * configuration in its store, regardless of its district file. Until it has read the log, it may
+ * use the timing of an earlier configuration. That can cause a false suspicion, but affects neither
+ * consensus nor rights of way.
  *
- * Rejected: refusing every node with an old file, because then each crash after a change would cost
- * a node until somebody has edited its file, and two groups of one origin could never merge; and
- * believing a peer's contract without the log.
+ * A peer from a different cluster is checked only against the configuration in this node's district
+ * file. The node would start with that configuration after a merge, which erases its store and with
+ * it the history of changes.
+ *
+ * Rejected alternatives:
+ * - Rejecting every node with an outdated file. After a change, each crash would take a node out of
+ *   service until an operator edits its file, and two clusters with a common origin could never
+ *   merge.
+ * - Adopting a peer's configuration without confirmation from the log.
  */
 import { contractDigest, type Discovery, type Timing } from '../../protocol/district/timing.ts';
 
-/** Digests of contracts: in force, in the node's file, in force before, and next. */
+/**
+ * Digests of the cluster configurations that a node knows: the active one, the one in its district
+ * file, the former ones and the pending one.
+ */
 export interface Digests {
   readonly contract: string;
   readonly filed: string;
@@ -38,7 +46,7 @@ export const digestsOf = (
   return { contract: of(timing), filed, former: former.map(of), next: next && of(next) };
 };
 
-/** All contracts that are accepted in the node's own group. */
+/** Returns the digests of all configurations that the node accepts within its own cluster. */
 export const acceptedBy = ({ contract, former, next }: Digests): string[] => [
   contract,
   ...former,
@@ -52,7 +60,7 @@ interface Announced {
   readonly next?: string;
 }
 
-/** Whether the contract in an announcement is compatible with ours. */
+/** True if the cluster configuration in a peer's announcement is compatible with this node's. */
 export const isCompatible = (
   { group, digests }: { readonly group: string; readonly digests: Digests },
   { group: theirs, contract, former = [], next }: Announced,

@@ -1,34 +1,43 @@
 /**
- * Detects failed peers, on two levels. *Suspected*: the silence of a peer has reached the φ
- * threshold. A leader may be replaced for that; other members lose nothing. *Failed*: the peer was
- * silent for T_hb of this node's running time, and neither a direct probe nor indirect ones were
- * answered. A peer also fails at once when its host reports that no process listens there any more.
+ * Failure detector with two levels:
+ * - *Suspected*: the time since the peer's last heartbeat has reached the φ threshold. A suspected
+ *   leader may be replaced; suspicion has no consequences for other members.
+ * - *Failed*: the peer has been unresponsive for T_hb (`heartbeatTimeoutMs`) of this node's running
+ *   time, and neither a direct probe nor indirect probes were acknowledged. A peer also fails
+ *   immediately if its host refuses the connection.
  *
- * In a small view all nodes send heartbeats to all, and each node judges every other by itself. In
- * a large view (more than `ALL_TO_ALL_MAX` nodes) a node sends heartbeats as often, but to one of
- * its few monitors in turn, so that its traffic does not grow with the district. Voters also send
- * them to the leader, which counts them, and the leader sends to all. A monitor that fails a peer
- * multicasts a `detector.obituary`. The other nodes then fail the peer too, unless they received
- * something from it recently. A running node that receives its own obituary announces itself and is
- * taken back. A monitor that receives nothing from anybody sends no obituary, because it is
- * probably cut off itself. T_hb holds for monitors as it does for all nodes of a small view: each
- * received the last heartbeat at another time, and the first one to fail the peer informs the
- * others. While views differ, a monitor may wait for heartbeats that go to other monitors; then its
- * probe is answered, and nothing else happens.
+ * In a small view, heartbeats are all-to-all and each node assesses every peer independently. In a
+ * large view (more than `ALL_TO_ALL_MAX` nodes), a node sends heartbeats at the same rate but
+ * round-robin to a few monitors, so that its traffic does not grow with the district. Voters also
+ * send heartbeats to the leader for its quorum check, and the leader multicasts its own.
  *
- * One heartbeat serves three purposes: it is the sign of life, it is the leader's heartbeat for
- * election and log replication, and it tells the leader how far each voter's log reaches. Rejected:
- * empty `replica.prepare` messages with acknowledgements, which cost each node one more message.
- * Heartbeats to one node go over TCP: a monitor gets few of them, a lost packet shows as a delay,
- * and the reset of the connection is the first evidence of a crash. Rejected: all heartbeats to all
- * monitors, which costs four times the bytes for a faster suspicion of nodes that lose nothing by
- * it; and random probes as in SWIM, which have no seed and no bound on when a certain node is
- * probed.
+ * A monitor that declares a peer failed multicasts a dead notice (`detector.obituary`). The other
+ * nodes then also mark the peer as failed, unless they have recently received a message from it. A
+ * live node that receives its own dead notice refutes it with an announcement and is readmitted. A
+ * monitor that receives no messages from any peer sends no dead notice, because it is probably
+ * partitioned itself.
  *
- * Sources: φ-accrual from Hayashibara et al., SRDS 2004. Indirect probes and the multicast of
- * failures from SWIM, DSN 2002, sections 3.1 and 4.1. The node doubts itself first, as in Lifeguard
- * (Dadgar, Phillips, Currey, DSN 2018); here the sign is a late timer. Every suspicion states its
- * reason.
+ * The T_hb bound holds in large views as well as in small ones: each monitor received its last
+ * heartbeat at a different time, and the first to time out notifies the others. While views differ,
+ * a monitor may wait for heartbeats that are being sent to other monitors. Its probe is then
+ * acknowledged, and the peer does not fail.
+ *
+ * One heartbeat serves three purposes: it proves liveness, it is the leader's heartbeat for
+ * election and log replication, and it reports each voter's last log index to the leader. Unicast
+ * heartbeats use TCP, because a monitor receives few of them, packet loss then shows up as a delay,
+ * and a connection reset is the earliest evidence of a crash.
+ *
+ * Rejected alternatives:
+ * - Empty `replica.prepare` messages with acknowledgements, which cost each node an extra message.
+ * - Sending every heartbeat to all monitors. That takes four times the bandwidth, only to suspect
+ *   nodes sooner for which suspicion has no consequences.
+ * - Random probes as in SWIM. Machines have no random seed, and there would be no bound on when a
+ *   given node is probed.
+ *
+ * Sources: φ accrual is from Hayashibara et al., SRDS 2004. Indirect probes and failure multicast
+ * are from SWIM, DSN 2002, sections 3.1 and 4.1. Local health awareness is from Lifeguard (Dadgar,
+ * Phillips, Currey, DSN 2018); here the indicator of poor local health is a late timer. Every
+ * suspicion includes its reason.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
@@ -65,11 +74,11 @@ import {
 import { phiAfter } from './phi-accrual.ts';
 import { arrivalsAt, judgeSilence, type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
-/** Intervals between heartbeats that are kept for each peer. */
+/** Number of heartbeat intervals retained per peer. */
 const WINDOW = 32;
-/** A timer that is later than this means that this node's event loop stalled. */
+/** A timer that fires more than this late indicates that the local event loop stalled. */
 const STALL_MS = 200;
-/** The shortest time until the next check, whatever rounding does to a deadline. */
+/** Minimum delay before the next timeout check, in case rounding puts a deadline in the past. */
 const LOOK_MS_MIN = 1;
 
 export interface DetectorInput {
@@ -80,7 +89,7 @@ export interface DetectorInput {
 
 export interface Context extends DetectorInput, MonitoringState {
   readonly voters: readonly Voter[];
-  /** The index of the monitor that gets the next heartbeat. */
+  /** Index of the monitor that receives the next heartbeat. */
   readonly turn: number;
   readonly term: number;
   readonly index: number;
@@ -103,7 +112,10 @@ export type Events =
   | FactAs<'election.advanced' | 'election.elected' | 'election.lost'>
   | FactAs<'replica.appended' | 'replica.configured' | 'contract.changed'>;
 
-/** The peer that this event shows to be running, if that incarnation of it is watched. */
+/**
+ * Returns the peer that this event proves to be alive, if that incarnation of the peer is being
+ * monitored.
+ */
 const watchedIn = (
   { peers }: Context,
   event: Sign,
@@ -116,13 +128,13 @@ const watchedIn = (
 };
 
 const withInterval = (knownMs: readonly number[], intervalMs: number): number[] => {
-  // `concat` takes several times as long.
+  // `slice` and `push` are several times faster than `concat` here.
   const intervalsMs = knownMs.slice(1 - WINDOW);
   intervalsMs.push(intervalMs);
   return intervalsMs;
 };
 
-/** The record of a peer after a sign of life. */
+/** Returns a peer's monitoring record, updated for a message that proves the peer alive. */
 const recordSignOfLife = (
   { timing }: Context,
   watched: MonitoredPeer,
@@ -138,7 +150,10 @@ const recordSignOfLife = (
   return { incarnation, everyMs, why, lastAt: now, intervalsMs, standing, probe: 'none' };
 };
 
-/** Time during which this node stalled does not count as a peer's silence. */
+/**
+ * Extends every peer's deadline by the duration of a local stall, so that the stall does not count
+ * against the peers.
+ */
 const excuseStall = ({ peers }: Context, lateMs: number, now: number): Context['peers'] =>
   Object.fromEntries(
     Object.entries(peers).map(([peer, watched]) => {
@@ -146,7 +161,9 @@ const excuseStall = ({ peers }: Context, lateMs: number, now: number): Context['
     }),
   );
 
-/** Checks all peers whose silence has a consequence now. Failed peers are no longer watched. */
+/**
+ * Evaluates every peer whose deadline has passed, and stops monitoring the peers that have failed.
+ */
 const checkSilence = (
   context: Context,
   now: number,
@@ -189,6 +206,10 @@ const heartbeatTo = (to: string, context: Context): Send => {
   };
 };
 
+/**
+ * φ accrual failure detector with SWIM-style indirect probes. Sends this node's heartbeats, and
+ * emits `detector.suspected`, `detector.cleared` and `detector.failed` for its peers.
+ */
 export const detectorMachine = setup({
   types: {} as { input: DetectorInput; context: Context; events: Events; emitted: Emitted },
   delays: { beat: ({ context }) => context.timing.beatMs },
@@ -205,7 +226,10 @@ export const detectorMachine = setup({
       assertEvent(event, SIGNS_OF_LIFE);
       return watchedIn(context, event)?.watched.standing === 'suspected';
     },
-    /** In a large view, only the leader's multicast tells all nodes that it steps down. */
+    /**
+     * True if this node is the leader of a large view, where it must multicast a final heartbeat so
+     * that all nodes learn that it has stepped down.
+     */
     mustResign: ({ context }) => context.leader === context.id && !isSmall(context.ring),
   },
   actions: {
@@ -245,16 +269,21 @@ export const detectorMachine = setup({
       enqueue.assign({ ring, peers });
       for (const output of outputs) enqueue.emit(output);
     }),
-    /** Recomputes for all peers how often heartbeats are due and how long they may be silent. */
+    /**
+     * Applies new timing parameters, and recomputes every peer's heartbeat interval and deadline.
+     */
     takeTiming: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'contract.changed');
       const { timing } = event;
       const { peers } = reassign({ ...context, timing }, event.at);
       enqueue.assign({ timing, peers });
-      // Not in the past, because a check that is late makes this node doubt itself.
+      // Never schedule the check in the past, because a late timer is interpreted as a local stall.
       for (const output of nextWake({ timing, peers }, event.at)) enqueue.emit(output);
     }),
-    /** All nodes watch the leader, because an election depends on its silence. */
+    /**
+     * Records a leader change. Every node monitors the leader, because its failure triggers an
+     * election.
+     */
     noteLeader: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['election.elected', 'election.lost']);
       const isElected = event.type === 'election.elected';
@@ -263,7 +292,7 @@ export const detectorMachine = setup({
       enqueue.assign({ leader, term, peers });
       for (const output of outputs) enqueue.emit(output);
     }),
-    /** The leader's view lacks this peer, so it is probed. */
+    /** Probes a peer that is missing from the leader's view. */
     probeDoubtful: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.doubted');
       const { peer, at: now } = event;
@@ -277,7 +306,7 @@ export const detectorMachine = setup({
       enqueue.emit(probeOf(peer));
       for (const output of nextWake({ ...context, peers })) enqueue.emit(output);
     }),
-    /** Takes a sign of life, from the peer itself or through a helper. */
+    /** Records that a peer is alive, based on a direct message or an indirect ack. */
     noteSignOfLife: assign(({ context, event }) => {
       assertEvent(event, SIGNS_OF_LIFE);
       const known = watchedIn(context, event);
@@ -286,7 +315,7 @@ export const detectorMachine = setup({
       if (watched.why === 'doubt') return { peers: withoutKey(context.peers, peer) };
       return { peers: withKey(context.peers, peer, recordSignOfLife(context, watched, event)) };
     }),
-    /** The peer is no longer suspected and is checked at the usual times again. */
+    /** Clears the suspicion of a peer and resumes its normal timeout checks. */
     clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, SIGNS_OF_LIFE);
       const known = watchedIn(context, event);
@@ -296,14 +325,15 @@ export const detectorMachine = setup({
       const peers = { ...context.peers, [peer]: recordSignOfLife(context, watched, event) };
       for (const output of nextWake({ ...context, peers })) enqueue.emit(output);
     }),
-    /** Checks silent peers, or, after a stall of this node, excuses them. */
+    /** Checks for unresponsive peers, or extends their deadlines if this node has stalled. */
     checkSilence: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'clock.due');
       const { timing } = context;
       const lateMs = event.at - event.atMs;
       const isLate = lateMs > STALL_MS;
       const [next] = nextWake(context);
-      // Mostly the peer that this check was for has been heard since.
+      // Fast path: usually the peer whose deadline set this timer has sent a heartbeat in the
+      // meantime.
       if (!isLate && next && next.atMs >= event.at + LOOK_MS_MIN) return enqueue.emit(next);
       const { peers, outputs } = isLate
         ? { peers: excuseStall(context, lateMs, event.at), outputs: [] }
@@ -314,8 +344,8 @@ export const detectorMachine = setup({
       for (const wake of nextWake({ timing, peers }, soonestMs)) enqueue.emit(wake);
     }),
     /**
-     * After a reset connection the peer is probed. A refused one is evidence that its process is
-     * gone.
+     * Probes the peer after a connection reset. Marks the peer as failed if the connection is
+     * refused, because its process has exited.
      */
     judgeConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'wire.lost');
@@ -323,7 +353,7 @@ export const detectorMachine = setup({
       if (!entryIn(context.ring, peer)) return;
       if (why === 'reset') enqueue.emit(probeOf(peer));
       if (why !== 'refused') return;
-      const reason = 'its host answers, but nobody listens there: the process is gone';
+      const reason = 'connection refused: the host is reachable, but the process is not running';
       const watched = lookUp(context.peers, peer);
       if (watched?.standing === 'trusted') {
         const arrivals = arrivalsAt(context.timing, watched);
@@ -333,8 +363,8 @@ export const detectorMachine = setup({
       for (const output of failureEvents(context, peer, reason)) enqueue.emit(output);
     }),
     /**
-     * Fails a peer that its monitor has failed, unless this node received something from it
-     * recently.
+     * Handles a dead notice from a peer's monitor: marks the peer as failed, unless this node has
+     * recently received a message from it.
      */
     applyFailureReport: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.obituary');
@@ -344,7 +374,7 @@ export const detectorMachine = setup({
       const watched = lookUp(context.peers, peer);
       const { heartbeatTimeoutMs } = context.timing;
       if (watched && event.at - watched.lastAt <= heartbeatTimeoutMs / 2) return;
-      const reason = `${event.reason} (says ${from})`;
+      const reason = `${event.reason} (reported by ${from})`;
       enqueue.emit({ type: 'detector.failed', peer, reason });
     }),
     answerProbe: enqueueActions(({ event, enqueue }) => {
@@ -424,14 +454,14 @@ export const detectorMachine = setup({
     'replica.configured': { actions: assign({ voters: ({ event }) => event.voters }) },
   },
   states: {
-    /** A node without a group sends no heartbeats. */
+    /** A node sends no heartbeats while it is not a member of a cluster. */
     quiet: { on: { 'genesis.formed': 'beating' } },
     beating: {
       entry: 'sendHeartbeat',
       after: { beat: { target: 'beating', reenter: true } },
       on: {
-        // A new leader sends its first heartbeat at once, because it ends the other candidates'
-        // waiting.
+        // A new leader sends its first heartbeat immediately, to stop the other candidates'
+        // election timers.
         'election.elected': {
           guard: ({ context, event }) => event.leader === context.id,
           target: 'beating',

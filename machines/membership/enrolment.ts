@@ -1,7 +1,8 @@
 /**
- * Adds a node and the description of its intersection to the replicated state, and adds it again if
- * it was removed. When the description contradicts the replicated state, the leader rejects it: the
- * node reports the reason and leaves the view, but its lamps continue.
+ * Enrolment: registers a node and its intersection description in the replicated state, and
+ * registers it again if it is removed. If the description conflicts with the replicated state, the
+ * leader rejects it. The node then reports the reason and leaves the view, but keeps controlling
+ * its lamps.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
@@ -16,7 +17,7 @@ export interface EnrolmentInput {
   readonly timing: Timing;
   readonly intersection: Intersection | null;
   readonly links: readonly Link[];
-  /** An observer does not ask to be a member. */
+  /** True if the node is an observer, which never requests membership. */
   readonly isObserver?: boolean;
 }
 
@@ -45,6 +46,10 @@ const isMember = (input: EnrolmentInput, { members }: Pick<State, 'members'>) =>
     memberOf(input),
   );
 
+/**
+ * Registers the node and its intersection in the replicated state, retrying until the entry is
+ * committed. Emits `enrolment.enrolled`, or `enrolment.refused` if the leader rejects the node.
+ */
 export const enrolmentMachine = setup({
   types: {} as {
     input: EnrolmentInput;

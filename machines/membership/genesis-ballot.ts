@@ -1,26 +1,29 @@
 /**
- * The data of a genesis ballot: the order of ballots, proposals, and the votes for a proposal. Pure
- * helper functions for `genesis.ts`.
+ * Paxos data structures for the cluster bootstrap: ballot ordering, proposals and the tally of
+ * acceptances. Pure helper functions for `genesis.ts`.
  */
 
 import type { Ballot, Proposal } from '../../protocol/cluster/event.ts';
 import { VOTERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
 
-/** What a node has to remember of an unfinished ballot, on disk. */
+/** The Paxos acceptor state that a node must persist while the bootstrap is in progress. */
 export interface StoredBallot {
-  /** The greatest ballot promised. Lower ones are neither promised nor accepted any more. */
+  /** The highest ballot promised. Lower ballots are no longer promised or accepted. */
   readonly promised: Ballot | null;
-  /** The accepted proposal with the greatest ballot. */
+  /** The accepted proposal with the highest ballot. */
   readonly accepted: Proposal | null;
 }
 
-/** The nodes that accepted one ballot, as far as this node knows. */
+/** The nodes known to have accepted a ballot. */
 export interface Tally {
   readonly ballot: Ballot;
   readonly by: readonly Voter[];
 }
 
-/** Less than zero when `a` comes before `b`. `null` comes before every ballot. */
+/**
+ * Compares two ballots. Returns a negative number if `a` is lower than `b`. `null` is lower than
+ * every ballot.
+ */
 export const compareBallots = (a: Ballot | null, b: Ballot | null): number => {
   if (a === null || b === null) return Number(a !== null) - Number(b !== null);
   if (a.round !== b.round) return a.round - b.round;
@@ -31,20 +34,22 @@ export const compareBallots = (a: Ballot | null, b: Ballot | null): number => {
 export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
   compareBallots(a, b) === 0;
 
-/** A majority of `nodes`. */
+/** Returns the size of a majority of `nodes` nodes. */
 export const quorumOf = (nodes: number): number => Math.floor(nodes / 2) + 1;
 
 /**
- * The first voters. Their number is odd, because one voter more would not let the group survive
- * another loss. One node of three is not left out only because it is down: the group should not
- * depend on a single disk.
+ * Chooses the initial voters: the largest odd number of the given nodes, up to `VOTERS_MAX`. An
+ * even number would tolerate no more failures than one voter fewer.
  */
 export const firstVoters = (nodes: readonly Voter[]): Voter[] => {
   const count = Math.min(VOTERS_MAX, nodes.length);
   return nodes.slice(0, count % 2 === 0 ? count - 1 : count);
 };
 
-/** The same sorted list with one more node. A node that is in it already gets the new store. */
+/**
+ * Returns a copy of the sorted list with the node inserted. If the node is already listed, its
+ * store id is replaced.
+ */
 export const including = (nodes: readonly Voter[], { node, store }: Voter): Voter[] => {
   const next = nodes.findIndex((other) => other.node >= node);
   const place = next < 0 ? nodes.length : next;
@@ -52,7 +57,7 @@ export const including = (nodes: readonly Voter[], { node, store }: Voter): Vote
   return [...nodes.slice(0, place), { node, store }, ...rest];
 };
 
-/** Counts one more acceptance of `ballot`. Only the greatest ballot is counted. */
+/** Adds an acceptance of `ballot` to the tally. Only the highest ballot is tallied. */
 export const tallied = (tally: Tally | null, ballot: Ballot, by: Voter): Tally => {
   const order = compareBallots(ballot, tally?.ballot ?? null);
   if (tally && order < 0) return tally;
@@ -60,8 +65,8 @@ export const tallied = (tally: Tally | null, ballot: Ballot, by: Voter): Tally =
 };
 
 /**
- * Whether a proposal is chosen: a quorum of nodes and a majority of the voters that it names have
- * accepted it.
+ * True if the proposal is chosen: it has been accepted by a quorum of nodes and by a majority of
+ * its proposed voters.
  */
 export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolean => {
   if (!proposal || !tally || !isSameBallot(proposal.ballot, tally.ballot)) return false;
@@ -72,8 +77,8 @@ export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolea
 };
 
 /**
- * Whether a majority of the proposed voters is gone for good, because their nodes have other
- * stores.
+ * True if a majority of the proposed voters is permanently lost, because those nodes now have
+ * different stores.
  */
 export const isVoid = ({ voters }: Proposal, present: readonly Voter[]): boolean => {
   const isGone = ({ node, store }: Voter) =>

@@ -1,32 +1,36 @@
 /**
- * Founds a group or joins an existing one (cluster bootstrap). A new group is founded by
+ * Cluster bootstrap: creates a new cluster or joins an existing one. A new cluster is created by
  * single-decree Paxos (Lamport, "Paxos Made Simple", 2001, section 2.2). Every node is proposer,
- * acceptor and learner, and the chosen value is the group's name with its first voters.
+ * acceptor and learner. The chosen value is the cluster name and the initial voter set.
  *
- * Safety: a ballot belongs to one attempt of one node with one store, so it proposes one group. The
- * proposer has its promise on disk before it sends the ballot's number, and its acceptance on disk
- * before it proposes the group. A node that promised a ballot neither promises nor accepts a lower
- * one, and each promise and acceptance is on disk before it is sent. A proposer has the promises of
- * a majority of N nodes, and proposes again the value that was accepted in the greatest ballot
- * among them. So once a majority of N has accepted one ballot, every later ballot proposes the same
- * group. Two groups are therefore never both founded while at most N nodes, each with one store,
- * take part. N is `expect` of the district file, or the number of nodes met if that is greater.
- * Without `expect`, nodes that never met may found separate groups, which `merge.ts` brings
- * together.
+ * Safety: a ballot belongs to one attempt of one node with one store, so it proposes only one
+ * cluster. The proposer persists its own promise before sending the ballot number, and its own
+ * acceptance before sending the proposal. A node that has promised a ballot neither promises nor
+ * accepts a lower one, and it persists every promise and acceptance before sending it. A proposer
+ * collects promises from a majority of N nodes, and re-proposes the value with the highest ballot
+ * that any of them has accepted. Once a majority of N has accepted a ballot, every later ballot
+ * therefore proposes the same cluster. Two clusters cannot both be created as long as at most N
+ * nodes take part, each with one store. N is `expect` from the district file, or the number of
+ * discovered nodes if that is greater. Without `expect`, nodes that have never discovered each
+ * other may create separate clusters, which `merge.ts` later merges.
  *
- * A group is founded when a majority of N *and* a majority of its first voters have accepted it, so
- * that it can elect a leader. The first voters are chosen from the nodes that sent a promise,
- * because these can both send and receive. Nodes that meet a founded group join it as learners.
+ * A cluster is created when a majority of N *and* a majority of its initial voters have accepted
+ * it, so that it can elect a leader. The initial voters are chosen from the nodes that sent a
+ * promise, because those nodes can both send and receive. Nodes that discover an existing cluster
+ * join it as learners.
  *
- * Differences from the paper: the proposer is determined by order and not by chance. The node with
- * the least id goes first, as soon as all expected nodes are here or after a discovery window, and
- * each next one follows a window later. A proposal that is
- * repeated may name voters whose disks are lost. When a majority of them answers with other stores,
- * that group could never elect a leader, and the proposal is void.
+ * Departures from the paper:
+ * - Proposers take turns in a fixed order instead of at random. The node with the lowest id
+ *   proposes first, as soon as all expected nodes are present or after one discovery window. Each
+ *   following node waits one more window.
+ * - A re-proposed value may list voters that have lost their disks. If a majority of its voters
+ *   respond with different stores, that cluster could never elect a leader, so the proposal is
+ *   void.
  *
- * Rejected: joining a group by promising, because then two groups could each find a majority of
- * their own voters, or split promises could leave nodes in a group that was never founded; and a
- * separate service that issues the ids of groups.
+ * Rejected alternatives:
+ * - Treating a promise as joining the cluster. Two clusters could then each find a majority of
+ *   their own voters, or split promises could leave nodes in a cluster that was never created.
+ * - A separate service that issues cluster ids.
  */
 import { and, assertEvent, assign, enqueueActions, not, setup } from 'xstate';
 import {
@@ -60,39 +64,37 @@ export interface GenesisInput {
   readonly store: string;
   readonly district: string;
   readonly timing: Timing;
-  /**
-   * The number of nodes that the district is founded with. Founding waits for a majority of them.
-   */
+  /** Expected number of nodes at bootstrap. The bootstrap waits for a majority of them. */
   readonly expect: number;
   readonly isObserver: boolean;
-  /** The group in the store, from an earlier run. */
+  /** The cluster name and initial voters persisted by an earlier run, if any. */
   readonly stored: { readonly group: string; readonly voters: readonly Voter[] } | null;
-  /** The unfinished ballot in the store, from an earlier run. */
+  /** The unfinished ballot persisted by an earlier run, if any. */
   readonly ballot: StoredBallot | null;
 }
 
 export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
   /**
-   * Nodes without a group that were met: their stores, the round in which they were last seen, and
-   * whether they take part in ballots yet.
+   * Discovered nodes that have no cluster yet. Each entry holds the node's store id, the discovery
+   * round in which it was last seen, and whether it takes part in ballots yet.
    */
   readonly groupless: Pairs<{
     readonly store: string;
     readonly round: number;
     readonly isSettled: boolean;
   }>;
-  /** The number of discovery windows that found no group. */
+  /** Number of discovery windows that have ended without finding a cluster. */
   readonly round: number;
   /**
-   * The number of windows since this node last took part in a ballot. A node may propose when this
-   * reaches its place in the order.
+   * Number of discovery windows since this node last took part in a ballot. The node may propose
+   * when this number reaches its rank.
    */
   readonly waited: number;
-  /** The greatest round of any ballot received. */
+  /** The highest round number of any ballot received. */
   readonly heard: number;
   /**
-   * For a proposer: the nodes that promised this ballot, the greatest proposal that any of them
-   * accepted, and how often the request was repeated.
+   * Proposer state: the nodes that have promised this ballot, the highest proposal that any of them
+   * has accepted, and the number of retries.
    */
   readonly promises: readonly Voter[];
   readonly best: Proposal | null;
@@ -108,20 +110,23 @@ export type Events =
   | FactAs<'membership.sighted' | 'membership.settled' | 'storage.written'>
   | FactAs<'contract.changed'>;
 
-/** Missed announcements after which a node counts as gone. */
+/** Number of missed announcements after which a node is considered absent. */
 const MISSED_MAX = 2;
-/** How often a ballot is repeated before its proposer checks again which nodes are there. */
+/** Number of retries of a ballot before the proposer returns to discovery. */
 const TRIES_MAX = 3;
 
 const self = ({ id, store }: Context): Voter => ({ node: id, store });
 
-/** The nodes that could found a group: this one and those that it met. */
+/**
+ * Returns the nodes that could bootstrap a cluster: this node and the discovered nodes without a
+ * cluster.
+ */
 const candidates = (context: Context): Voter[] => {
   const others = context.groupless.map(([node, { store }]) => ({ node, store }));
   return including(others, self(context));
 };
 
-/** The number of nodes, as far as this one knows: N in the safety argument. */
+/** Returns the cluster size as known to this node, which is N in the safety argument. */
 const nodesOf = (context: Context) => Math.max(context.expect, candidates(context).length);
 
 const isMine = ({ id, store }: Context, ballot: Ballot | null) =>
@@ -130,8 +135,8 @@ const isMine = ({ id, store }: Context, ballot: Ballot | null) =>
 const toAll = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
 
 /**
- * The value to propose: one that may have been chosen already, or a new group of the nodes that
- * promised.
+ * Builds the proposal for a ballot: a value that may already have been chosen, or else a new
+ * cluster of the nodes that promised.
  */
 const proposalFor = (context: Context, ballot: Ballot): Proposal => {
   const { best, promises } = context;
@@ -142,6 +147,10 @@ const proposalFor = (context: Context, ballot: Ballot): Proposal => {
   return { ballot, genesis, voters: firstVoters(promises), quorum };
 };
 
+/**
+ * Cluster bootstrap. Joins an existing cluster, or agrees on a new one with the discovered nodes by
+ * single-decree Paxos. Emits `genesis.formed` once the node's cluster is persisted.
+ */
 export const genesisMachine = setup({
   types: {} as { input: GenesisInput; context: Context; events: Events; emitted: Emitted },
   delays: {
@@ -151,15 +160,15 @@ export const genesisMachine = setup({
   guards: {
     remembers: ({ context }) => context.stored !== null,
     isObserver: ({ context }) => context.isObserver,
-    /** It is this node's turn, and enough nodes for a majority are here. */
+    /** True if it is this node's turn to propose and a majority of the nodes is present. */
     isOurTurn: ({ context }) => {
       const nodes = candidates(context);
       const place = nodes.findIndex(({ node }) => node === context.id);
       return place <= context.waited && nodes.length >= quorumOf(nodesOf(context));
     },
     /**
-     * All nodes that the district is founded with are here and can answer, and this one is the first
-     * of them: nobody is left to be discovered. After a ballot the order in time decides again.
+     * Fast path: true if all expected nodes are present and able to respond, and this node has the
+     * lowest id. It applies only to the first ballot; later proposers wait for their turn.
      */
     isComplete: ({ context }) => {
       const { id, expect, groupless, promised } = context;
@@ -211,14 +220,16 @@ export const genesisMachine = setup({
         return { groupless: withoutPair(groupless, peer) };
       }
       const known = valueAt(groupless, peer);
-      // Already noted in this round.
+      // Skip the update if the peer is already recorded unchanged in this discovery round.
       const isSettled = phase === 'member';
       if (known?.store === store && known.round === round && known.isSettled === isSettled) {
         return {};
       }
       return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
     }),
-    /** Nodes that are gone lose their place, so that nobody waits for them. */
+    /**
+     * Removes absent nodes from the proposer order, so that other nodes do not wait for their turn.
+     */
     forgetAbsent: assign(({ context: { groupless, round, waited, timing } }) => {
       const isHere = (last: number) =>
         (round - last) * timing.discoveryMs <= MISSED_MAX * timing.announceMs;
@@ -226,8 +237,8 @@ export const genesisMachine = setup({
       return { groupless: here, round: round + 1, waited: waited + 1 };
     }),
     /**
-     * A proposer without answers goes to the end of the order. Another node may reach those that it
-     * cannot reach.
+     * Moves a proposer that received too few responses to the end of the proposer order. Another
+     * node may be able to reach more peers.
      */
     yieldTurn: assign({ waited: ({ context }) => -candidates(context).length }),
     restoreGroup: assign(({ context }) => context.stored ?? {}),
@@ -240,7 +251,7 @@ export const genesisMachine = setup({
       ]);
       return { heard: Math.max(context.heard, event.ballot.round) };
     }),
-    /** Starts a ballot of this node with a round above all that were promised or received. */
+    /** Starts a new ballot whose round is higher than any round promised or received. */
     numberBallot: assign(({ context }) => {
       const round = Math.max(context.heard, context.promised?.round ?? 0) + 1;
       return { promised: { round, ...self(context) }, heard: round, promises: [], tries: 0 };
@@ -254,7 +265,7 @@ export const genesisMachine = setup({
       const { ballot, genesis, voters, quorum } = event;
       return { promised: ballot, accepted: { ballot, genesis, voters, quorum }, waited: 0 };
     }),
-    /** This node's own promise is on disk. */
+    /** Counts this node's own promise once it has been persisted. */
     promiseOurselves: assign(({ context }) => ({
       promises: [self(context)],
       best: context.accepted,
@@ -276,7 +287,7 @@ export const genesisMachine = setup({
       const { from: node, store, ballot } = event;
       return { tally: tallied(context.tally, ballot, { node, store }) };
     }),
-    /** This node's own acceptance is on disk. */
+    /** Counts this node's own acceptance once it has been persisted. */
     countOurselves: assign(({ context }) =>
       context.accepted
         ? { tally: tallied(context.tally, context.accepted.ballot, self(context)) }
@@ -286,8 +297,8 @@ export const genesisMachine = setup({
       accepted ? { group: accepted.genesis, voters: accepted.voters } : {},
     ),
     /**
-     * A node that accepted the proposal of this group knows its voters. Others learn them from the
-     * log.
+     * Joins a discovered cluster. A node that accepted the cluster's proposal already knows the
+     * voters; other nodes learn them from the log.
      */
     joinGroup: assign(({ context: { accepted }, event }) => {
       assertEvent(event, 'membership.sighted');
@@ -360,7 +371,7 @@ export const genesisMachine = setup({
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
   },
   states: {
-    /** A node promises nothing before it is sure that no other node has its id. */
+    /** A node makes no promises until it has verified that no other node uses its id. */
     unsettled: {
       on: {
         'membership.sighted': { actions: 'noteCandidate' },
@@ -371,7 +382,7 @@ export const genesisMachine = setup({
         ],
       },
     },
-    /** An observer takes no part in a ballot. */
+    /** An observer does not take part in ballots. */
     watching: {
       on: { 'membership.sighted': { guard: 'isFormed', target: 'joining', actions: 'joinGroup' } },
     },

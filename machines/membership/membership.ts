@@ -1,43 +1,51 @@
 /**
- * Maintains the view, the list of nodes that are here. The node announces itself by multicast and
- * receives the announcements of others, so it needs no list of addresses.
+ * Maintains the membership view: the list of live nodes. Each node multicasts announcements and
+ * receives those of its peers, so it needs no list of seed addresses.
  *
- * A peer enters the view when it announces the same district, a compatible contract
- * (`compatible-contracts.ts`) and the same group. It leaves when it says goodbye or when the
- * detector fails it. A node with another contract is rejected, and both sides report which keys
- * differ.
+ * A peer enters the view when it announces the same district, the same cluster and a compatible
+ * cluster configuration (`compatible-contracts.ts`). It leaves the view when it sends a leave
+ * message (`membership.goodbye`) or when the failure detector marks it as failed. A node with an
+ * incompatible configuration is rejected, and both sides report which keys differ.
  *
- * **Duplicates.** Two hosts may run one node: by mistake, or because a disk was copied, and then
- * they share even the store. The one that is there stays. A node that joins challenges every other
- * node with its id, and is the *duplicate* if one answers. Two members with one id have missed each
- * other's arrival, because one was stopped or cut off. The earlier incarnation then challenges the
- * later one and says for how long it has had a leader and peers. Whoever had none until lately is
- * the duplicate. Only the challenged node decides, so exactly one of the two goes on.
+ * **Duplicate ids.** Two hosts may run the same node id, either through misconfiguration or because
+ * a disk was cloned, in which case they also share the store id. The established node wins. A
+ * joining node challenges any other node with its id, and becomes the *duplicate* if that node
+ * responds. Two members with the same id must have missed each other's arrival, because one was
+ * paused or partitioned. The lower incarnation then challenges the higher one and states how long
+ * it has had a leader and peers. The node that has only recently had them is the duplicate. Only
+ * the challenged node makes this decision, so exactly one of the two continues.
  *
- * **Superseded incarnations.** A node that lost its disk while its host's clock was set back has a
- * lower incarnation than before. Whoever remembers the higher one rejects it: its peers, its lamp
- * driver and the log. Each of them reports the higher number. The node then checks whether another
- * node answers to its id. If not, it ends this incarnation, and its process starts the next one
- * above the known number, without a supervisor, because there may be none at the kerb. Two nodes
- * with one id that cannot reach each other would raise the number again and again. So a process
- * restarts only a few times for this reason and then counts itself as a duplicate. A number farther
- * ahead than any clock could be wrong is not believed (`protocol/cluster/incarnation.ts`).
+ * **Superseded incarnations.** A node that lost its disk while its host's clock was set back
+ * restarts with a lower incarnation than before. Its peers, its lamp driver and the log may
+ * remember the higher number, in which case they reject the node and report that number. The node
+ * then checks whether another node responds under its id. If none does, the process restarts the
+ * node with an incarnation above the reported number. It does not rely on a supervisor, because a
+ * roadside host may have none. Two nodes with the same id that cannot reach each other would raise
+ * the number indefinitely, so a process restarts only a few times for this reason and then declares
+ * itself a duplicate. A reported number that is further ahead than any plausible clock error is
+ * ignored (`protocol/cluster/incarnation.ts`).
  *
- * **Traffic.** The cost must not grow with the square of the district. So settled members announce
- * themselves less often the more they are: all together a few times in each period. All members of
- * a small view answer a newcomer; in a large view only the leader does. When many nodes start at
- * once, each leaves out one announcement that a single newcomer repeats against packet loss; a node
- * that misses it learns of the sender once that has settled.
+ * **Traffic.** Traffic must not grow quadratically with the size of the district. The announcement
+ * interval of established members therefore grows with the view, so that together they send only a
+ * few announcements per period. In a small view all members respond to a new node; in a large view
+ * only the leader does. A joining node normally repeats its announcement to tolerate packet loss,
+ * but skips the repeat when many nodes start at once. A peer that misses the announcement discovers
+ * the sender once it has become a member.
  *
- * **Repair.** Missed messages are repaired by comparison. The leader's heartbeat carries a checksum
- * of its view. A node whose view differs for a while sends the leader checksums of sixteen parts of
- * its own view, and the leader returns the parts that differ. Nodes that only the leader has are
- * added. Nodes that the leader lacks are probed by the detector. A node that is itself missing
- * announces itself. The leader may be wrong too: if others take over a dead peer from its view, the
- * peer's monitors fail it again. Rejected: announcements at a fixed period with answers from all,
- * which cost the square of the district; and sending the whole view at every difference.
+ * **Anti-entropy.** Missed messages are repaired by comparing views. The leader's heartbeat carries
+ * a checksum of its view. If a node's view differs for some time, the node sends the leader the
+ * checksums of the 16 parts of its own view, and the leader returns the parts that differ. The node
+ * adds the peers that only the leader has, and its failure detector probes the peers that the
+ * leader lacks. A node that is itself missing from the leader's view announces itself. The leader's
+ * view can also be wrong: if other nodes copy a dead peer from it, that peer's monitors mark it as
+ * failed again.
  *
- * Views as in SWIM (Das, Gupta, Motivala, DSN 2002), incarnations as in its section 4.2.
+ * Rejected alternatives:
+ * - Announcements at a fixed interval with responses from all nodes, which has quadratic cost.
+ * - Sending the whole view on every mismatch.
+ *
+ * Views follow SWIM (Das, Gupta, Motivala, DSN 2002), and incarnation numbers follow its section
+ * 4.2.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
@@ -69,16 +77,16 @@ import {
 import { acceptedBy, type Digests, digestsOf, isCompatible } from './compatible-contracts.ts';
 import { ALL_TO_ALL_MAX, entryOf, partChecksums, partOf, shareOf } from './monitor-ring.ts';
 
-/** Announcements of all settled members together in one period. */
+/** Total number of announcements that all established members send per `announceMs`. */
 const ANNOUNCE_MAX = 4;
 /**
- * When this many announcements arrived since the node's own last one, many nodes are starting at
- * once, and each sends fewer.
+ * A node that receives this many announcements between two of its own assumes that many nodes are
+ * starting at once, and announces less often.
  */
 const CROWD = 2 * ALL_TO_ALL_MAX;
 /**
- * Rejected or departed peers that are remembered, so that each is reported once and not at every
- * announcement.
+ * Maximum number of rejected or departed peers to remember. Remembering them prevents a repeated
+ * report on every announcement.
  */
 const REMEMBERED_MAX = 100;
 
@@ -97,7 +105,8 @@ export interface MembershipInput {
   readonly district: string;
   readonly contract: Contract;
   /**
-   * The timing in the node's file, and what its store knows of contract changes, if there were any.
+   * Timing parameters from the district file (`filed`), and the persisted configuration changes, if
+   * any (`agreed`).
    */
   readonly filed: Timing;
   readonly agreed: ContractState | null;
@@ -121,27 +130,34 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   readonly term: number;
   readonly leader: string | null;
   readonly view: Pairs<Peer>;
-  /** Announcements received since the node's own last one. */
+  /** Number of announcements received since this node last sent one. */
   readonly crowd: number;
-  /** The checksum of the incarnations in the view. */
+  /** Checksum of the node ids and incarnations in the view. */
   readonly print: number;
   /**
-   * Since when the leader's view has differed from ours, or when we last asked for the difference.
+   * Time at which the view began to differ from the leader's, or at which the difference was last
+   * requested. Null if the views match.
    */
   readonly differsAt: number | null;
-  /** Rejected peers with their incarnation. */
+  /** Incarnation of each rejected peer. */
   readonly refused: Readonly<Record<string, number>>;
-  /** Peers that said goodbye, with their incarnation and the time. */
+  /** Incarnation and leave time of each peer that left gracefully. */
   readonly departed: Readonly<Record<string, Departed>>;
-  /** The highest incarnation of this node that others reported; -1 if none is above its own. */
+  /**
+   * The highest incarnation of this node reported by a peer, the lamp driver or the log. -1 if none
+   * supersedes the current incarnation.
+   */
   readonly latest: number;
-  /** The last reported incarnation that was not believed, so that it is logged once. */
+  /**
+   * The last implausible incarnation that was reported for this node. Stored so that it is logged
+   * only once.
+   */
   readonly unbelieved: number;
-  /** Since when this node has had a leader without a break; null if it has none. */
+  /** Time since which this node has continuously had a leader, or null if it has none. */
   readonly ledAt: number | null;
-  /** Since when this node has heard peers without a break. */
+  /** Time since which this node has continuously received messages from peers. */
   readonly metAt: number;
-  /** When it last heard the heartbeat of a peer. */
+  /** Time of the last heartbeat received from any peer. */
   readonly beatAt: number;
 }
 
@@ -208,7 +224,10 @@ const isOurs = (context: Context, district: string) => district === context.dist
 const isSelf = (context: Context, from: string) => from === context.id;
 const sizeOf = ({ view }: Pick<Context, 'view'>) => view.length + 1;
 const isSmall = (context: Pick<Context, 'view'>) => sizeOf(context) <= ALL_TO_ALL_MAX;
-/** Whether another running node sends this under our id. It may have a copy of our store. */
+/**
+ * True if the message comes from another running node with this node's id. That node may have a
+ * clone of this node's store.
+ */
 const isDouble = (
   context: Context,
   { from, district, store, incarnation }: Announce | HeardAs<'membership.challenge'>,
@@ -217,8 +236,8 @@ const isDouble = (
   isOurs(context, district) &&
   (store !== context.store || incarnation !== context.incarnation);
 /**
- * For how long this node has had a leader and peers without a break. A node that votes alone leads
- * itself, even while it is cut off.
+ * Returns how long this node has continuously had both a leader and peers. A leader alone is not
+ * enough, because a sole voter remains its own leader during a partition.
  */
 const presentMs = (context: Context, now: number) => {
   const { ledAt, metAt, view } = context;
@@ -227,12 +246,17 @@ const presentMs = (context: Context, now: number) => {
     : now - Math.max(ledAt, metAt);
 };
 /**
- * Whether this node has heard no heartbeat for so long that its peers have done without it: it was cut
- * off, or its process stood still. A process that goes on may hear others before its own timers ring.
+ * True if this node has received no heartbeat for longer than the heartbeat timeout, because it was
+ * partitioned or its process was paused. A resumed process may receive messages before its own
+ * timers fire.
  */
 const isBreak = ({ beatAt, timing }: Context, now: number) =>
   now - beatAt > timing.heartbeatTimeoutMs;
 
+/**
+ * Discovers peers by multicast and maintains the view of live nodes. Emits `membership.joined` and
+ * `membership.left`, rejects incompatible peers, and detects duplicate node ids.
+ */
 export const membershipMachine = setup({
   types: {} as { input: MembershipInput; context: Context; events: Events; emitted: Emitted },
   delays: {
@@ -240,8 +264,8 @@ export const membershipMachine = setup({
     listen: ({ context }) => context.timing.joinAnnounceMs * 2,
     announce: ({ context }) =>
       context.timing.announceMs * Math.max(1, sizeOf(context) / ANNOUNCE_MAX),
-    // The more nodes talk at once, the longer each waits, so that one answer serves all that asked
-    // until then.
+    // The response delay grows with the number of active nodes, so that one response serves all
+    // requests received in the meantime.
     answer: ({ context }) =>
       (context.timing.joinAnnounceMs / 5) *
       Math.max(1, Math.max(sizeOf(context), context.crowd) / ALL_TO_ALL_MAX),
@@ -256,8 +280,9 @@ export const membershipMachine = setup({
       return isDouble(context, event);
     },
     /**
-     * Another node with our id and a later incarnation is a member. One of us has missed the arrival
-     * of the other. If both incarnations are equal, the node with the greater store challenges.
+     * True if another member has this node's id and a higher incarnation, which means that one of
+     * the two missed the other's arrival. If the incarnations are equal, the node with the greater
+     * store id sends the challenge.
      */
     isRival: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -268,7 +293,10 @@ export const membershipMachine = setup({
           (event.incarnation === context.incarnation && event.store < context.store))
       );
     },
-    /** The other node was here while this one was stopped, cut off or not yet started. */
+    /**
+     * True if the challenger was already a member while this node was paused, partitioned or not
+     * yet started.
+     */
     isNewcomer: ({ context, event }) => {
       assertEvent(event, 'membership.challenge');
       return (
@@ -276,7 +304,10 @@ export const membershipMachine = setup({
         (event.presentMs ?? 0) - presentMs(context, event.at) > context.timing.heartbeatTimeoutMs
       );
     },
-    /** Of two nodes that join, the one with the lesser store stays, or else the earlier one. */
+    /**
+     * Tie-break between two joining nodes with the same id: the lower store id wins, then the lower
+     * incarnation.
+     */
     isFirst: ({ context: { store, incarnation }, event }) => {
       assertEvent(event, 'membership.challenge');
       return store < event.store || (store === event.store && incarnation < event.incarnation);
@@ -289,15 +320,17 @@ export const membershipMachine = setup({
         event.asks &&
         !isSelf(context, event.from) &&
         isOurs(context, event.district) &&
-        // Nodes without a group announce themselves often enough without being asked.
+        // Nodes without a cluster already announce themselves often enough, so they need not
+        // respond to each other.
         (context.group !== '' || event.group !== '' || event.phase !== 'member') &&
-        // An observer needs the answers of all nodes, and there are few observers.
+        // An observer needs a response from every node, which is affordable because observers are
+        // few.
         (isSmall(context) || context.leader === context.id || event.phase === 'observer')
       );
     },
     /**
-     * A node that is not in the view yet. In a large view, comparison with the leader finds missing
-     * nodes.
+     * True if the heartbeat comes from a node that is not in the view. In a large view this applies
+     * only to the leader, because anti-entropy finds the other missing nodes.
      */
     isStranger: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
@@ -306,7 +339,10 @@ export const membershipMachine = setup({
         (isSmall(context) || event.leader === event.from)
       );
     },
-    /** The leader's view differs from ours, or did until now. */
+    /**
+     * True if the leader's view checksum differs from the local one, or if an earlier mismatch has
+     * not been cleared yet.
+     */
     isToCompare: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
       return (
@@ -320,7 +356,7 @@ export const membershipMachine = setup({
       assertEvent(event, 'detector.obituary');
       return isSelf(context, event.peer) && event.peerIncarnation === context.incarnation;
     },
-    /** The leader's view lacks this node. */
+    /** True if this node is missing from the leader's view. */
     isMissing: ({ context, event }) => {
       assertEvent(event, 'membership.view');
       return (
@@ -335,7 +371,10 @@ export const membershipMachine = setup({
       assertEvent(event, 'contract.changed');
       return contractDigest({ ...contract, timing: event.timing }) !== digests.contract;
     },
-    /** A node that had our address before us may still get answers there. */
+    /**
+     * True if the challenge response comes from a node with this node's id. Responses meant for a
+     * previous user of this address may still arrive.
+     */
     isOwnName: ({ context, event }) => {
       assertEvent(event, 'membership.present');
       return isSelf(context, event.from);
@@ -355,7 +394,7 @@ export const membershipMachine = setup({
       enqueue.assign({ crowd: 0 });
       enqueue.emit(announcement(context, 'member', false));
     }),
-    /** The regular announcement. A node without a group also asks for answers. */
+    /** Sends the periodic announcement. A node without a cluster also requests responses. */
     announce: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ crowd: 0 });
       enqueue.emit(announcement(context, 'member', context.group === ''));
@@ -367,7 +406,10 @@ export const membershipMachine = setup({
     reportSettled: emit({ type: 'membership.settled' as const }),
     sendGoodbye: emit(({ context }) => goodbye(context, 'goodbye')),
     sendRefused: emit(({ context }) => goodbye(context, 'refused')),
-    /** Handles an announcement: rejects the peer, reports it, or updates the view. */
+    /**
+     * Handles an announcement: rejects an incompatible peer, or reports the peer and updates the
+     * view.
+     */
     handleAnnouncement: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.announce');
       const { from: peer, incarnation, store, host, port, group, phase, leader } = event;
@@ -380,18 +422,19 @@ export const membershipMachine = setup({
         if (lookUp(context.refused, peer) === incarnation) return;
         enqueue.emit(ourContract(context));
         if (isVersionShared) return;
-        const reason = `protocol versions ${oldest}–${newest} there, ${context.versions.join('–')} here`;
+        const reason = `incompatible protocol versions (peer: ${oldest}–${newest}, local: ${context.versions.join('–')})`;
         enqueue.assign({ refused: remember(context.refused, peer, incarnation) });
         enqueue.emit({ type: 'membership.refused', peer, reason });
         return;
       }
       const { gone, isGone } = checkGoodbye(context, peer, event);
       const seen = valueAt(context.view, peer)?.incarnation ?? -1;
-      // A late message of an earlier incarnation must not bring back its old address.
+      // A delayed message from an earlier incarnation must not restore the peer's old address.
       const isLate = seen > incarnation;
       if (isGone || isLate) {
         enqueue.assign({ crowd });
-        // Or the message is not late, and its sender has lost the count of its incarnations.
+        // The message may not be delayed: the sender may have lost its incarnation counter, so send
+        // it the known incarnation.
         const known = Math.max(gone, seen);
         if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
         enqueue.emit(
@@ -401,7 +444,7 @@ export const membershipMachine = setup({
       }
       const led = leader !== undefined && { leader };
       enqueue.emit({ type: 'membership.sighted', peer, store, group, phase, ...led, host, port });
-      // An observer takes no part in the group, so nobody watches it.
+      // Observers are not cluster members, so they are not added to the view or monitored.
       const isPeer = context.group !== '' && group === context.group && phase === 'member';
       if (!isPeer) {
         enqueue.assign({ crowd });
@@ -413,8 +456,8 @@ export const membershipMachine = setup({
       for (const output of outputs) enqueue.emit(output);
     }),
     /**
-     * Compares the checksum in the leader's heartbeat with our view, and asks for the difference
-     * when it has lasted for a while.
+     * Compares the checksum in the leader's heartbeat with the local view, and requests the
+     * differences if the mismatch persists.
      */
     compareView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.beat');
@@ -435,7 +478,7 @@ export const membershipMachine = setup({
       };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
-    /** As leader, sends the parts of the view that differ. */
+    /** Leader only: sends the parts of the view whose checksums differ from the requester's. */
     sendViewParts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.compare');
       if (context.leader !== context.id) return;
@@ -448,8 +491,8 @@ export const membershipMachine = setup({
       }
     }),
     /**
-     * Adds the nodes of one part of the leader's view, and has the detector probe those that the
-     * leader lacks.
+     * Merges one part of the leader's view: adds unknown nodes, and has the failure detector probe
+     * the nodes that the leader lacks.
      */
     mergeView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.view');
@@ -482,10 +525,10 @@ export const membershipMachine = setup({
       enqueue.emit({
         type: 'membership.refused',
         peer,
-        reason: `another contract: ${differences.join('; ')}`,
+        reason: `a different cluster configuration: ${differences.join('; ')}`,
         code: 'contractMismatch',
       });
-      // The answer lets the other side report the keys too.
+      // Reply with the local configuration, so that the peer can also report the differing keys.
       enqueue.emit(ourContract(context));
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
@@ -502,7 +545,7 @@ export const membershipMachine = setup({
       });
       enqueue.emit({ type: 'membership.left', ...leaving });
     }),
-    /** Notes a later incarnation of this node that others know. */
+    /** Records a report that a higher incarnation of this node exists. */
     noteIncarnation: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['membership.life', 'lamps.outlived', 'holder.outlived']);
       const { id, incarnation, latest, unbelieved, isObserver } = context;
@@ -514,8 +557,8 @@ export const membershipMachine = setup({
       }
       if (life.number === unbelieved) return;
       enqueue.assign({ unbelieved: life.number });
-      const claim = `${life.whose} claims the life ${life.number} of ${id}`;
-      const reason = `${claim}, farther ahead of ${incarnation} than any clock: not believed`;
+      const claim = `${life.whose} reports incarnation ${life.number} of ${id}`;
+      const reason = `${claim}, which is implausibly far ahead of the current incarnation ${incarnation}; ignored`;
       enqueue.emit({ type: 'membership.refused', peer: life.from, reason });
     }),
     reportSuperseded: emit(({ context }) => ({
@@ -524,7 +567,7 @@ export const membershipMachine = setup({
     })),
     reportRival: emit(({ context: { id, latest } }) => ({
       type: 'membership.duplicate' as const,
-      reason: `another node with the id ${id} is not heard here, but goes on to begin later lives (${latest})`,
+      reason: `another node with the id ${id} is unreachable from this host but keeps raising the incarnation (now ${latest})`,
     })),
     challenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.announce');
@@ -541,7 +584,7 @@ export const membershipMachine = setup({
         },
       });
     }),
-    /** Answers a challenge: this node is running. */
+    /** Responds to a duplicate-id challenge to show that this node is running. */
     answerChallenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.challenge');
       if (!isDouble(context, event)) return;
@@ -553,11 +596,11 @@ export const membershipMachine = setup({
     }),
     reportDuplicate: emit(({ context: { id, store }, event }) => {
       assertEvent(event, ['membership.present', 'membership.challenge']);
-      const does = event.type === 'membership.challenge' ? 'was here first' : 'answers';
-      const whose = event.store === store ? 'a copy of the one here' : event.store;
+      const does = event.type === 'membership.challenge' ? 'joined first' : 'is running';
+      const whose = event.store === store ? 'a copy of the local store' : event.store;
       return {
         type: 'membership.duplicate' as const,
-        reason: `another node with the id ${id} ${does} (its store is ${whose}); give each host an id and a store of its own`,
+        reason: `another node with the id ${id} ${does} (its store is ${whose}); give each host its own id and its own store`,
       };
     }),
     noteBeat: assign(({ context, event }) => {
@@ -617,7 +660,8 @@ export const membershipMachine = setup({
     'election.lost': {
       actions: assign({ leader: null, ledAt: null }),
     },
-    // Others did without this node while its host stood still.
+    // A clock jump means that the host was suspended, which interrupts this node's continuous
+    // presence in the cluster.
     'clock.jumped': {
       actions: assign({
         ledAt: ({ context: { leader }, event }) => (leader === null ? null : event.at),
@@ -713,7 +757,8 @@ export const membershipMachine = setup({
               { guard: 'isToCompare', actions: 'compareView' },
             ],
             'detector.obituary': { guard: 'isOwnObituary', target: 'answering' },
-            // All nodes announce a changed contract, because the leader waits until each has it.
+            // When new timing parameters take effect, the node announces its new configuration
+            // digest.
             'contract.changed': [
               { guard: 'isOtherTiming', target: 'answering', actions: 'takeContract' },
               { actions: 'takeContract' },
@@ -722,14 +767,18 @@ export const membershipMachine = setup({
               { guard: 'isMissing', target: 'answering', actions: 'mergeView' },
               { actions: 'mergeView' },
             ],
-            // Nodes that arrived while there was no leader got no answer.
+            // The new leader of a large view announces itself, because nodes that joined while
+            // there was no leader received no response.
             'election.elected': [
               { guard: 'leadsMany', target: 'answering', actions: 'noteLeader' },
               { actions: 'noteLeader' },
             ],
           },
         },
-        /** Others know a later incarnation of this node. Does another node with this id exist? */
+        /**
+         * A higher incarnation of this node has been reported. The node checks whether another node
+         * is using its id.
+         */
         doubting: {
           entry: 'askAll',
           after: { listen: '#membership.outlived' },
@@ -746,8 +795,8 @@ export const membershipMachine = setup({
       },
     },
     /**
-     * No other node answers to this id, but others reject this incarnation because they know a
-     * later one.
+     * No other node responds under this id, but this incarnation is rejected because a higher one
+     * is known.
      */
     outlived: {
       always: [
@@ -755,9 +804,12 @@ export const membershipMachine = setup({
         { target: 'duplicate', actions: 'reportRival' },
       ],
     },
-    /** The process ends this incarnation and starts the next one. */
+    /** The process stops this incarnation and restarts the node with a higher one. */
     outbidding: { entry: 'reportSuperseded', on: { 'node.stopping': 'left' } },
-    /** Sent twice, like every goodbye, because a datagram may be lost. */
+    /**
+     * The leader rejected this node's enrolment. The leave message is sent twice, because a
+     * datagram may be lost.
+     */
     refused: {
       initial: 'saying',
       entry: 'sendRefused',
@@ -797,8 +849,8 @@ const incarnationMessage = (
 });
 
 /**
- * The incarnation of this node that another party knows, and who reports it. An answer to another
- * incarnation is ignored.
+ * Extracts the incarnation reported for this node and the source of the report. Returns undefined
+ * if the report is addressed to another node or incarnation.
  */
 const lifeIn = (
   context: Context,
@@ -806,14 +858,14 @@ const lifeIn = (
 ) => {
   const { id, incarnation } = context;
   if (event.type === 'lamps.outlived')
-    return { number: event.by, from: id, whose: 'its lamp driver' };
+    return { number: event.by, from: id, whose: 'the lamp driver' };
   if (event.type === 'holder.outlived') return { number: event.by, from: id, whose: 'the log' };
   if (!isOurs(context, event.district)) return undefined;
   if (event.peer !== id || event.announced !== incarnation) return undefined;
   return { number: event.known, from: event.from, whose: event.from };
 };
 
-/** The peer that leaves the view because of this event, and how. */
+/** Returns the peer that this event removes from the view, and the reason. */
 const departureOf = (
   context: Context,
   event: HeardAs<'membership.goodbye'> | FactAs<'detector.failed'>,
@@ -824,7 +876,7 @@ const departureOf = (
   if (!isOurs(context, event.district)) return undefined;
   const { from: peer, why } = event;
   if (valueAt(context.view, peer)?.incarnation !== event.incarnation) return undefined;
-  const reason = why === 'goodbye' ? 'said goodbye' : 'was refused by the district';
+  const reason = why === 'goodbye' ? 'graceful shutdown' : 'rejected by the district';
   return { peer, how: why, reason };
 };
 
@@ -838,9 +890,9 @@ const remember = <T>(
 };
 
 /**
- * The incarnation of a peer that said goodbye last, and whether a message of the peer is older than
- * that. An announcement that the goodbye has overtaken must not bring the peer back. But a peer
- * that still sends long after that has not said goodbye: somebody else did in its name.
+ * Returns the incarnation in a peer's last leave message, and whether the given message predates
+ * that leave. A reordered announcement must not restore the peer. If the same incarnation is still
+ * sending after the heartbeat timeout, the leave message is treated as forged.
  */
 const checkGoodbye = (
   { departed, timing }: Pick<Context, 'departed' | 'timing'>,
@@ -854,18 +906,26 @@ const checkGoodbye = (
 
 type Viewing = Pick<Context, 'view' | 'print'>;
 
-/** The view after a peer joined, restarted or changed its address, with the facts to report. */
-const addToView = ({ view, print }: Viewing, peer: string, entry: Peer) => {
+interface ViewUpdate {
+  readonly changed: Viewing;
+  readonly outputs: Only<Emitted, 'membership.joined' | 'membership.left'>[];
+}
+
+/**
+ * Returns the updated view and the events to emit after a peer has joined, restarted or changed its
+ * address.
+ */
+const addToView = ({ view, print }: Viewing, peer: string, entry: Peer): ViewUpdate => {
   const { incarnation, store, host, port } = entry;
   const known = valueAt(view, peer);
   const isSame = known?.incarnation === incarnation && known.store === store;
   const isKnown = isSame && known.host === host && known.port === port;
-  const outputs: Only<Emitted, 'membership.joined' | 'membership.left'>[] = [];
+  const outputs: ViewUpdate['outputs'] = [];
   if (isKnown || (!known && view.length >= VIEW_MAX)) {
     return { changed: { view, print }, outputs };
   }
   if (known && !isSame) {
-    const reason = `started anew as incarnation ${incarnation}`;
+    const reason = `restarted as incarnation ${incarnation}`;
     outputs.push({ type: 'membership.left', peer, how: 'restarted', reason });
   }
   const joined = { peer, peerIncarnation: incarnation, store, host, port };
@@ -878,20 +938,20 @@ const addToView = ({ view, print }: Viewing, peer: string, entry: Peer) => {
   };
 };
 
-/** The checksum of the view without this peer. */
+/** Returns the checksum of the view without `peer`. */
 const checksumWithout = ({ view, print }: Viewing, peer: string): number => {
   const known = valueAt(view, peer);
   return known ? (print - entryOf(peer, known.incarnation).print) >>> 0 : print;
 };
 
 /**
- * The checksum that the leader sends if both views agree. The leader's leaves out the leader, ours
- * leaves out this node.
+ * Returns the checksum that the leader would send if both views matched. Each node's own checksum
+ * excludes that node, so the leader is subtracted and this node is added.
  */
 const expectedChecksum = (context: Context, leader: string): number =>
   (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).print) >>> 0;
 
-/** All nodes that are here, including this one. */
+/** Returns all nodes in the view, including this node. */
 const membersOf = ({ id: node, incarnation, store, address, view }: Context) => {
   const { host = '', port = 0 } = address ?? {};
   const others = view.map(([name, peer]) => ({ node: name, ...peer }));
@@ -902,8 +962,8 @@ const livesOf = (context: Context) =>
   membersOf(context).map(({ node, incarnation }) => entryOf(node, incarnation));
 
 /**
- * How long views may differ before this node asks the leader, because news may still be on their
- * way. The time differs by node, so that not all ask at once.
+ * Returns how long a view mismatch is tolerated before the node queries the leader, since updates
+ * may still be in flight. The delay has a per-node jitter, so that nodes do not all query at once.
  */
 const toleranceMs = (context: Context): number => {
   const { retryMs, announceMs } = context.timing;

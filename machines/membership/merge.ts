@@ -1,27 +1,30 @@
 /**
- * Brings together groups of one district that were founded or recovered separately. A node yields
- * to another group when that group's leader answers it and one of two conditions holds: the group
- * ranks above its own (`protocol/cluster/group-name.ts`), or the node itself has known no leader
- * for longer than an election may take.
+ * Merges clusters of the same district that were bootstrapped or recovered separately. A node moves
+ * to another cluster when that cluster's leader responds to it and one of two conditions holds: the
+ * other cluster ranks higher than its own (`protocol/cluster/group-name.ts`), or the node has had
+ * no leader for longer than an election can take.
  *
- * To yield, a node empties its store, gives it a new id and writes the other group's name there,
- * all in one durable step. From the request on it sends nothing more in the old group. A voter is a
- * node *and* its store, so for the old group this is a voter with a lost disk, and the new group
- * gets a learner that never promised anything. The node then restarts and enrols.
+ * To move, a node erases its store, assigns the store a new id and writes the other cluster's name
+ * to it, all in one durable step. From the moment it requests that reset, it sends no more messages
+ * in the old cluster. A voter is identified by node *and* store, so the old cluster sees a voter
+ * that has lost its disk, and the new cluster gains a learner that has made no promises. The node
+ * then restarts and enrols.
  *
- * Why merging ends: the rank depends on the names alone, so two groups never yield to each other by
- * rank. A group that stays without a leader has lost a majority of its voters or cannot reach them.
- * Each step leads to a group that had a leader when it was asked, and the target of the last step
- * keeps the majority that it had then. The leader's answer is required, because a node that only
- * receives messages from the other group, and cannot reach it, would otherwise move to and fro.
+ * Termination: rank depends only on the cluster names, so two clusters never merge into each other
+ * by rank. A cluster that stays leaderless has lost a majority of its voters or cannot reach them.
+ * Each move leads to a cluster that had a leader at the time of the request, and the target of the
+ * last move keeps the majority that it had then. The leader's response is required, because a node
+ * that receives messages from the other cluster but cannot reach it would otherwise oscillate
+ * between the two.
  *
- * What is lost: the state of the yielding group. Its nodes enrol again, and the leader proposes one
- * plan for all. Until then the lamps continue with the sequences that their drivers have, and then
- * with fixed programs.
+ * Data loss: the replicated state of the abandoned cluster is discarded. Its nodes enrol again, and
+ * the leader proposes one plan for all of them. Until then, the lamps continue with the sequences
+ * that their drivers already have, and then fall back to fixed programs.
  *
- * Rejected: ranking by size or by leader, which change, so that two groups could yield to each
- * other; merging two logs, which has no meaning; and keeping the store's id, because then a voter
- * of the old group would come back with an empty store.
+ * Rejected alternatives:
+ * - Ranking by size or by leader. Both can change, so two clusters could merge into each other.
+ * - Merging the two logs, which has no meaningful result.
+ * - Keeping the store id, because a voter of the old cluster would then return with an empty store.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
@@ -35,13 +38,16 @@ export interface MergeInput {
 }
 
 export interface Context extends MergeInput {
-  /** Where an answer reaches this node. The leader of the other group may not know it. */
+  /**
+   * This node's reply address. It is sent with the merge request, because the other cluster's
+   * leader may not know it.
+   */
   readonly address: { readonly host: string; readonly port: number } | null;
   readonly group: string;
   readonly leader: string | null;
-  /** Since when no leader is known, on this node's clock. */
+  /** Local time since which this node has had no leader. */
   readonly sinceAt: number;
-  /** The group whose leader was asked. */
+  /** The cluster to which this node has sent a merge request. */
   readonly wanted: string;
 }
 
@@ -52,12 +58,16 @@ export type Events =
 
 const RESET = 1;
 
-/** Whether this node may leave its group for `other`, whose leader is known to be there. */
+/** True if this node may move to the cluster `other`, which is known to have a leader. */
 const mayYield = ({ group, leader, sinceAt, timing }: Context, other: string, now: number) => {
   const patienceMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
   return isAbove(other, group) || (leader === null && now - sinceAt >= patienceMs);
 };
 
+/**
+ * Merges separate clusters of one district. Moves this node to another cluster if that cluster
+ * ranks higher or if its own stays leaderless. Resets the store, then emits `merge.yielded`.
+ */
 export const mergeMachine = setup({
   types: {} as { input: MergeInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },

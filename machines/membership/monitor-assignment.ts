@@ -1,6 +1,6 @@
 /**
- * Which peers a node monitors, which helpers it asks, and which nodes it informs of a failure. Pure
- * helper functions for `detector.ts`.
+ * Determines which peers a node monitors, which peers relay its indirect probes, and which nodes it
+ * notifies of a failure. Pure helper functions for `detector.ts`.
  */
 import { ALL, type Emitted, type Only, type Send } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -8,22 +8,22 @@ import { lookUp, sortedKeys } from '../collections/immutable-map.ts';
 import { entryIn, isSmall, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
 import { type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
-/** The most helpers that are asked to probe a silent peer. */
+/** Maximum number of peers that are asked to probe an unresponsive peer (k in SWIM). */
 const HELPERS_MAX = 3;
 
-/** Everything that determines which peers a node monitors. */
+/** The state that determines which peers a node monitors. */
 export interface MonitoringState {
   readonly id: string;
   readonly timing: Timing;
   readonly leader: string | null;
   readonly ring: Ring;
-  /** The peers that this node monitors now. */
+  /** The peers that this node currently monitors. */
   readonly peers: Readonly<Record<string, MonitoredPeer>>;
 }
 
 export const WAKE = 'detector:look';
 
-/** Requests a timer for the next deadline of any peer, but not before `soonestMs`. */
+/** Requests a timer for the earliest deadline of any peer, but not before `soonestMs`. */
 export const nextWake = (
   { timing, peers }: Pick<MonitoringState, 'timing' | 'peers'>,
   soonestMs = Number.NEGATIVE_INFINITY,
@@ -42,7 +42,7 @@ export const probeOf = (peer: string): Send => ({
   message: { type: 'detector.probe' },
 });
 
-/** The peers that this node has to monitor, with the expected interval of their heartbeats. */
+/** Returns the peers that this node must monitor, each with its expected heartbeat interval. */
 const assignmentsOf = ({
   id,
   ring,
@@ -58,8 +58,8 @@ const assignmentsOf = ({
 };
 
 /**
- * Updates the monitored peers after a change of the view or the leader. Records of peers that stay
- * are kept.
+ * Updates the set of monitored peers after a change of view or leader. Peers that remain monitored
+ * keep their records.
  */
 export const reassign = (
   context: MonitoringState,
@@ -78,7 +78,8 @@ export const reassign = (
     const known = lookUp(context.peers, peer);
     if (known?.incarnation !== incarnation) {
       take(peer, newRecord(now, { incarnation, everyMs, why: 'duty' }));
-      // The probe opens the connection whose reset will report the peer's crash.
+      // Probe the new peer to open a connection. A reset of that connection will signal the peer's
+      // crash.
       outputs.push(probeOf(peer));
     } else if (known.everyMs === everyMs && known.why === 'duty') take(peer, known);
     else take(peer, { ...known, everyMs, intervalsMs: [], why: 'duty' });
@@ -98,7 +99,9 @@ export const newRecord = (
   rest: Pick<MonitoredPeer, 'incarnation' | 'everyMs' | 'why'>,
 ): MonitoredPeer => ({ ...rest, lastAt, intervalsMs: [], standing: 'trusted', probe: 'none' });
 
-/** Peers that may probe `peer` for us. Those that are known to run come first. */
+/**
+ * Chooses the peers that relay an indirect probe to `peer`. Peers known to be alive are preferred.
+ */
 export const helpersFor = ({ id, peers, ring }: MonitoringState, peer: string): string[] => {
   const trusted = sortedKeys(peers).filter((name) => peers[name]?.standing === 'trusted');
   const others = isSmall(ring) ? [] : monitorsOf(ring, id).filter((name) => !lookUp(peers, name));
@@ -106,8 +109,8 @@ export const helpersFor = ({ id, peers, ring }: MonitoringState, peer: string): 
 };
 
 /**
- * Whether this node recently received something from any other peer. If not, it is probably cut off
- * itself.
+ * True if this node has recently received a message from any peer other than `peer`. If not, this
+ * node is probably partitioned.
  */
 export const isConnected = (
   { peers, timing }: MonitoringState,
@@ -119,7 +122,10 @@ export const isConnected = (
       name !== peer && now - (peers[name] as MonitoredPeer).lastAt <= timing.heartbeatTimeoutMs / 2,
   );
 
-/** The events for a failed peer: a fact for this node, and in a large view a multicast to all. */
+/**
+ * Builds the events for a failed peer: a local `detector.failed` and, in a large view, a multicast
+ * dead notice.
+ */
 export const failureEvents = (
   context: MonitoringState,
   peer: string,
@@ -128,8 +134,8 @@ export const failureEvents = (
   const outputs: Emitted[] = [{ type: 'detector.failed', peer, reason }];
   const { id, ring } = context;
   const life = entryIn(ring, peer);
-  // Only the peer's monitors send the obituary. Otherwise all nodes that watch it for other reasons
-  // would send one at once.
+  // Only the peer's ring monitors send the dead notice. Otherwise every node that monitors the peer
+  // for another reason would send one at the same time.
   if (!life || isSmall(ring) || !monitorsOf(ring, peer).includes(id)) return outputs;
   const { incarnation: peerIncarnation } = life;
   const message = { type: 'detector.obituary' as const, peer, peerIncarnation, reason };

@@ -1,42 +1,43 @@
 /**
- * Determines who monitors whom in a large view, and the checksums by which two views are compared.
- * Pure helper functions for `detector.ts` and `membership.ts`. All nodes with the same view compute
- * the same result, so they exchange no messages about it.
+ * Assigns monitors in a large view, and computes the checksums used to compare views. Pure helper
+ * functions for `detector.ts` and `membership.ts`. All nodes with the same view compute the same
+ * assignment, so no coordination is needed.
  *
- * The nodes form a ring in the order of a hash of their ids, and the next few nodes after each one
- * monitor it, as in Chord (Stoica et al., SIGCOMM 2001; consistent hashing). The order uses a hash
- * and not the names, because names follow streets and so do network partitions; on the ring the
- * next few nodes are as good as random. If a share p of the nodes is on the other side of a
- * partition, a node has a monitor there with probability 1 - (1 - p)^4. Nodes without one get other
- * monitors as soon as their neighbours have failed. Wherever both sides have nodes on the ring, one
- * node's successor is on the other side, so failing goes on until it is complete.
+ * The nodes form a ring ordered by the hash of their ids, and each node is monitored by its next
+ * few successors, as in Chord (Stoica et al., SIGCOMM 2001; consistent hashing). The ring is
+ * ordered by hash rather than by name, because both node names and network partitions follow
+ * streets, whereas hash successors are effectively random. If a fraction p of the nodes is on the
+ * other side of a partition, a node has a monitor there with probability 1 - (1 - p)^4. Nodes
+ * without such a monitor get new monitors as soon as their ring neighbours are marked as failed. As
+ * long as the ring contains nodes from both sides, some node has a successor on the other side, so
+ * detection continues until all unreachable nodes are removed.
  *
- * A node that joins or leaves changes the monitors of a few neighbours only. Rejected: fixed
- * distances that depend on the number of nodes, because then every join would change nearly all
+ * A join or leave changes the monitors of only a few neighbours. Rejected alternative: ring
+ * distances that depend on the number of nodes, because every join would then change nearly all
  * monitors.
  */
 
 import { PARTS } from '../../protocol/cluster/event.ts';
 
-/** The largest number of nodes, including this one, at which all send heartbeats to all. */
+/** Maximum view size, including this node, at which heartbeats are sent all-to-all. */
 export const ALL_TO_ALL_MAX = 16;
-/** The number of monitors of each node in a larger view. */
+/** Number of monitors per node in a view larger than `ALL_TO_ALL_MAX`. */
 export const MONITORS = 4;
 
 /** One incarnation of a node in the view. */
 export interface RingEntry {
   readonly id: string;
   readonly incarnation: number;
-  /** Its position on the ring. */
+  /** The node's position on the ring: the hash of its id. */
   readonly place: number;
-  /** Its contribution to the checksum of a view. */
+  /** The node's contribution to the view checksum: the hash of its id and incarnation. */
   readonly print: number;
 }
 
-/** All nodes of the view, including this one, in the order of their positions. */
+/** All nodes in the view, including this node, sorted by ring position. */
 export type Ring = readonly RingEntry[];
 
-/** A 32-bit hash: FNV-1a with the final mixing of MurmurHash3. */
+/** Computes a 32-bit hash: FNV-1a followed by the MurmurHash3 finaliser. */
 const hashOf = (text: string): number => {
   let hash = 0x811c9dc5;
   for (let k = 0; k < text.length; k += 1) {
@@ -47,7 +48,7 @@ const hashOf = (text: string): number => {
   return (hash ^ (hash >>> 16)) >>> 0;
 };
 
-/** A cache by node, because hashing two texts at every heartbeat would be slow. */
+/** Caches ring entries by node id, because hashing two strings on every heartbeat would be slow. */
 const lives = new Map<string, RingEntry>();
 const LIVES_MAX = 4096;
 
@@ -63,7 +64,9 @@ export const entryOf = (id: string, incarnation: number): RingEntry => {
 
 const placeFor = (id: string): number => lives.get(id)?.place ?? hashOf(id);
 
-/** The index of `id` in the ring, or the index at which it would be inserted. */
+/**
+ * Binary search: returns the index of `id` in the ring, or the index at which it would be inserted.
+ */
 const indexFor = (ring: Ring, id: string, place: number): number => {
   let [low, high] = [0, ring.length];
   while (low < high) {
@@ -81,10 +84,13 @@ const indexOf = (ring: Ring, id: string): number => {
   return ring[index]?.id === id ? index : -1;
 };
 
-/** The entry of `id` in the view. */
+/** Returns the ring entry of `id`, or undefined if the node is not in the view. */
 export const entryIn = (ring: Ring, id: string): RingEntry | undefined => ring[indexOf(ring, id)];
 
-/** The ring with this entry. It replaces an earlier incarnation of the same node. */
+/**
+ * Returns a copy of the ring with the entry added, replacing any other incarnation of the same
+ * node.
+ */
 export const withEntry = (ring: Ring, life: RingEntry): Ring => {
   const index = indexFor(ring, life.id, life.place);
   const next = [...ring];
@@ -99,7 +105,7 @@ export const withoutEntry = (ring: Ring, id: string): Ring => {
 
 export const isSmall = (ring: Ring): boolean => ring.length <= ALL_TO_ALL_MAX;
 
-/** The nodes at these distances from `id`, each at most once. */
+/** Returns the nodes at the given ring distances from `id`, without duplicates. */
 const around = (ring: Ring, id: string, distances: readonly number[]): string[] => {
   const index = indexOf(ring, id);
   const { length } = ring;
@@ -112,10 +118,13 @@ const around = (ring: Ring, id: string, distances: readonly number[]): string[] 
 const AFTER = Array.from({ length: MONITORS }, (_, k) => k + 1);
 const BEFORE = AFTER.map((distance) => -distance);
 
-/** The last result for each ring, because a node asks for its own monitors at every heartbeat. */
+/**
+ * Caches the last `monitorsOf` result for each ring, because a node looks up its own monitors on
+ * every heartbeat.
+ */
 const monitors = new WeakMap<Ring, { readonly id: string; readonly names: readonly string[] }>();
 
-/** The monitors of `id` in a large view. */
+/** Returns the nodes that monitor `id` in a large view. */
 export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
   const known = monitors.get(ring);
   if (known?.id === id) return known.names;
@@ -124,20 +133,26 @@ export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
   return names;
 };
 
-/** The nodes that `id` monitors in a large view. */
+/** Returns the nodes that `id` monitors in a large view. */
 export const monitoredBy = (ring: Ring, id: string): string[] => around(ring, id, BEFORE);
 
-/** A checksum that is equal for equal sets of incarnations and almost always differs for others. */
+/**
+ * Computes an order-independent checksum of a set of ring entries. Different sets almost always
+ * have different checksums.
+ */
 export const checksumOf = (lives: Iterable<Pick<RingEntry, 'print'>>): number => {
   let sum = 0;
   for (const { print } of lives) sum = (sum + print) >>> 0;
   return sum;
 };
 
-/** The part of a view that contains `id` when two views are compared. */
+/**
+ * Returns the index of the view part (hash bucket) that contains `id`. Views are compared part by
+ * part.
+ */
 export const partOf = (id: string): number => Math.floor((placeFor(id) / 2 ** 32) * PARTS);
 
-/** The checksums of all parts of a view. */
+/** Computes the checksum of each part of a view. */
 export const partChecksums = (lives: Iterable<RingEntry>): number[] => {
   const prints = new Array<number>(PARTS).fill(0);
   for (const { id, print } of lives) {
@@ -148,7 +163,7 @@ export const partChecksums = (lives: Iterable<RingEntry>): number[] => {
 };
 
 /**
- * A number from 0 to 1 that is always the same for one node. It spreads actions that many nodes
- * would take at once.
+ * Returns a fraction in [0, 1) derived from the node id. It serves as deterministic jitter for
+ * actions that many nodes would otherwise perform at once.
  */
 export const shareOf = (id: string): number => placeFor(id) / 2 ** 32;

@@ -1,10 +1,11 @@
 /**
- * Arithmetic of the φ-accrual failure detector: φ = -log10 of the probability that a heartbeat
- * arrives even later (Hayashibara, Défago, Yared, Katayama: "The φ accrual failure detector", SRDS
- * 2004, section IV). A logistic curve approximates the tail of the normal distribution.
+ * Arithmetic of the φ accrual failure detector: φ = -log10 of the probability that the next
+ * heartbeat arrives later than now (Hayashibara, Défago, Yared, Katayama: "The φ accrual failure
+ * detector", SRDS 2004, section IV). A logistic curve approximates the tail of the normal
+ * distribution.
  *
- * The equation is solved for the silence at which φ reaches the threshold, so that one timer is
- * enough and φ is not polled.
+ * The equation is solved for the elapsed time at which φ reaches the threshold, so that a single
+ * timer suffices and φ need not be polled.
  */
 
 export interface Arrivals {
@@ -13,7 +14,8 @@ export interface Arrivals {
 }
 
 /**
- * Mean and standard deviation of the intervals. With fewer than four, `expectedMs` is used instead.
+ * Computes the mean and standard deviation of the heartbeat intervals. Falls back to `expectedMs`
+ * if there are fewer than four intervals.
  */
 export const arrivalsOf = (
   intervalsMs: readonly number[],
@@ -21,7 +23,7 @@ export const arrivalsOf = (
 ): Arrivals => {
   if (intervalsMs.length < 4)
     return { meanMs: expectedMs, deviationMs: Math.max(floorMs, expectedMs / 4) };
-  // Loops, because this is done for every peer a few times a second.
+  // Plain loops for speed: this runs for every peer several times per second.
   let sum = 0;
   for (const ms of intervalsMs) sum += ms;
   const meanMs = sum / intervalsMs.length;
@@ -33,15 +35,20 @@ export const arrivalsOf = (
 
 const LARGEST = 16;
 
-/** Limited, so that an exponential beyond the range of numbers still gives a finite result. */
+/**
+ * Computes φ for a delay of `y` standard deviations. The result is capped, so that it stays finite
+ * when the exponential overflows.
+ */
 const phiOfDeviations = (y: number): number =>
   Math.min(LARGEST, Math.log10(1 + Math.exp(y * (1.5976 + 0.070566 * y * y))));
 
-/** φ after `silenceMs` without a heartbeat. */
+/** Returns φ after `silenceMs` without a heartbeat. */
 export const phiAfter = (silenceMs: number, { meanMs, deviationMs }: Arrivals): number =>
   phiOfDeviations((silenceMs - meanMs) / deviationMs);
 
-/** The number of standard deviations above the mean at which φ reaches `phi`. */
+/**
+ * Finds, by bisection, the number of standard deviations above the mean at which φ reaches `phi`.
+ */
 const deviationsAt = (phi: number): number => {
   let low = 0;
   let high = 20;
@@ -53,10 +60,13 @@ const deviationsAt = (phi: number): number => {
   return high;
 };
 
-/** The last solution, because a contract has only one threshold. */
+/**
+ * Caches the last bisection result. One entry is enough, because a cluster configuration has only
+ * one φ threshold.
+ */
 let solved = { phi: 0, deviations: 0 };
 
-/** The silence after which φ reaches `phi`, in milliseconds. */
+/** Returns the time without a heartbeat, in milliseconds, after which φ reaches `phi`. */
 export const silenceUntil = (phi: number, { meanMs, deviationMs }: Arrivals): number => {
   if (solved.phi !== phi) solved = { phi, deviations: deviationsAt(phi) };
   return meanMs + solved.deviations * deviationMs;

@@ -1,28 +1,32 @@
 /**
- * Computes the consequences of a peer's silence, and when the next one is due. Pure helper
- * functions for `detector.ts`.
+ * Escalation for an unresponsive peer (suspicion, direct probe, indirect probes, failure) and the
+ * deadline of each step. Pure helper functions for `detector.ts`.
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Arrivals, arrivalsOf, phiAfter, silenceUntil } from './phi-accrual.ts';
 
-/** A failure is scheduled this long before T_hb, so that a late timer still keeps the limit. */
+/**
+ * A peer is declared failed this long before the heartbeat timeout (T_hb), so that the bound holds
+ * even if the timer is late.
+ */
 const MARGIN_MS = 100;
 
 export interface MonitoredPeer {
   readonly incarnation: number;
-  /** The expected interval between its heartbeats, in milliseconds. */
+  /** Expected interval between the peer's heartbeats. */
   readonly everyMs: number;
   /**
-   * When the last sign of life arrived, on this node's clock. Time during which this node stalled
-   * is added.
+   * Local time at which the peer was last known to be alive, moved forward by the duration of any
+   * local stall.
    */
   readonly lastAt: number;
   readonly intervalsMs: readonly number[];
   readonly standing: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
-   * `duty`: this node monitors the peer. `doubt`: the peer is watched only until it answers once.
+   * `duty` if this node is assigned to monitor the peer. `doubt` if the peer is missing from the
+   * leader's view and is monitored only until it responds once.
    */
   readonly why: 'duty' | 'doubt';
 }
@@ -33,7 +37,7 @@ export const arrivalsAt = (timing: Timing, { intervalsMs, everyMs }: MonitoredPe
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };
 };
 
-/** When the peer's silence has its next consequence. */
+/** Returns the time of the next escalation step if the peer stays unresponsive. */
 export const nextDeadline = (timing: Timing, watched: MonitoredPeer): number => {
   const { suspicionPhi, heartbeatTimeoutMs, probeTimeoutMs } = timing;
   let waitMs = heartbeatTimeoutMs - MARGIN_MS;
@@ -49,7 +53,7 @@ export const nextDeadline = (timing: Timing, watched: MonitoredPeer): number => 
 
 type Output = Extract<Emitted, { type: 'detector.suspected' | 'detector.failed' | 'wire.send' }>;
 
-/** A monitored peer, and the nodes that can probe it for us. */
+/** A monitored peer, and the nodes that can relay an indirect probe to it. */
 export interface Suspect {
   readonly peer: string;
   readonly watched: MonitoredPeer;
@@ -57,7 +61,8 @@ export interface Suspect {
 }
 
 /**
- * The consequences of a peer's silence at the time `now`: its new record and the events to emit.
+ * Performs the escalation steps that are due for an unresponsive peer. Returns the updated record,
+ * the events to emit, and the failure reason if the peer has failed.
  */
 export const judgeSilence = (
   timing: Timing,
@@ -88,8 +93,8 @@ export const judgeSilence = (
     }
   }
   if (silenceMs < heartbeatTimeoutMs - MARGIN_MS) return { next, outputs };
-  const silent = `silent for ${Math.round(silenceMs)} ms`;
-  const failed = `${silent}; probes, direct and through peers, unanswered`;
+  const silent = `no heartbeat for ${Math.round(silenceMs)} ms`;
+  const failed = `${silent}; no response to direct or indirect probes`;
   return { next, outputs, failed };
 };
 
@@ -99,5 +104,5 @@ const suspicionReason = (
   { meanMs, deviationMs }: Arrivals,
 ): string => {
   const every = `every ${Math.round(meanMs - acceptablePauseMs)} ± ${Math.round(deviationMs)} ms`;
-  return `silent for ${Math.round(silenceMs)} ms, expected ${every}, φ ${phi.toFixed(1)}`;
+  return `no heartbeat for ${Math.round(silenceMs)} ms, expected ${every}, φ ${phi.toFixed(1)}`;
 };
