@@ -1,57 +1,64 @@
 /**
- * The lane groups of an intersection: vehicles that wait on the same lanes for the same stages,
- * their flow, and their capacity (Highway Capacity Manual 2000, chapter 16). The constants of
- * saturation flow stand here once, for plans, forecasts and adaptive control alike.
+ * Computes the lane groups of an intersection with their flow and capacity (Highway Capacity Manual
+ * 2000, chapter 16). A lane group is the traffic that shares the same lanes and is served by the
+ * same stages. The saturation flow constants are defined here once for plans, forecasts and
+ * adaptive control.
  */
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
 
 /** The measured traffic of one signal group. */
 export interface Flow {
-  /** Vehicles an hour. */
+  /** Flow in vehicles per hour. */
   readonly perHour: number;
   /**
-   * The part of all time in which the group is green and the green is used
-   * (`vehicle-detection/green-utilisation.ts`).
+   * Fraction of total time during which the signal group is green and vehicles use the green (see
+   * `vehicle-detection/green-utilisation.ts`).
    */
   readonly used: number;
 }
-/** By signal group of one intersection. */
+/** Measured flows of one intersection, keyed by signal group. */
 export type Flows = ReadonlyMap<string, Flow>;
 
 export interface LaneGroup {
   readonly groups: readonly string[];
   readonly perHour: number;
   /**
-   * Flow ratio: the part of an hour of green that the traffic needs, all lanes together (Webster's
-   * y).
+   * Flow ratio (Webster's y): the fraction of an hour that the lane group needs as green time, over
+   * all of its lanes.
    */
   readonly ratio: number;
-  /** What a second of green in each stage is worth to the group; absent for stages without one. */
+  /**
+   * Effective green per second of green, keyed by stage. Stages that do not serve the lane group
+   * have no entry.
+   */
   readonly worth: ReadonlyMap<string, number>;
 }
 
 /**
- * Saturation flow: vehicles that leave the queue of one lane in an hour of green, where the
- * district file gives no other value.
+ * Default saturation flow of one lane, in vehicles per hour of green. The district file can
+ * override it.
  */
 export const SATURATION_VPH = 1800;
 
-/** Saturation headway: seconds between two vehicles that leave a queue. */
+/** Saturation headway: the time between two vehicles in a discharging queue, in seconds. */
 export const HEADWAY_S = 3600 / SATURATION_VPH;
 /**
- * Start-up lost time of a queue, less the time that it gains during amber. Both are two seconds in
- * the HCM 2000; here half of the gain is counted. With 0.5, 1.5 or 2 adaptive control makes delays in
- * SUMO longer. In seconds.
+ * Start-up lost time of a queue minus the extension of effective green into amber, in seconds. The
+ * HCM 2000 gives 2 s for both; only half of the extension is counted here. Values of 0.5, 1.5 and 2
+ * increase the delay under adaptive control in SUMO.
  */
 export const START_UP_LOSS_S = 1;
 /**
- * The worth of a second of permissive green to a group that also has a protected one: gaps in the
- * oncoming traffic leave about a third (HCM 2000, chapter 16, appendix C).
+ * Capacity of a permissive green relative to a protected green, for a signal group that has both.
+ * Gaps in the opposing traffic provide about one third (HCM 2000, chapter 16, appendix C).
  */
 const YIELDING = 1 / 3;
 
-/** The lane groups that `stages` serve. Pedestrians form none: minimum greens serve them. */
+/**
+ * Computes the lane groups that `stages` serve. Pedestrian signal groups are excluded, because
+ * minimum greens are enough to serve them.
+ */
 export const laneGroupsOf = (
   intersection: Intersection,
   stages: readonly Stage[],
@@ -60,21 +67,21 @@ export const laneGroupsOf = (
   capacitiesOf(intersection, stages).map(({ groups, letsGo, worth }) => {
     const known = groups.flatMap((group) => flows.get(group) ?? []);
     const perHour = known.reduce((sum, flow) => sum + flow.perHour, 0);
-    // A growing queue shows in the arrivals, a lane with a low saturation flow in the use of its
-    // green; the larger of the two ratios counts.
+    // Use the larger of two ratios: the arrival flow reveals a growing queue, and the green
+    // utilisation reveals a lane with a low saturation flow.
     const ratio = Math.max(perHour / letsGo, ...known.map(({ used }) => used));
     return { groups, perHour, ratio, worth };
   });
 
 /**
- * The parts of a lane group that do not depend on its traffic. `letsGo`: vehicles in an hour of
- * green.
+ * The fields of a lane group that do not depend on traffic. `saturationFlowVph` is in vehicles per
+ * hour of green.
  */
-type GroupCapacity = Pick<LaneGroup, 'groups' | 'worth'> & { readonly letsGo: number };
+type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly letsGo: number };
 
 /**
- * Cached, because the same stages of an intersection are asked for again and again, and neither
- * ever changes.
+ * Cache of lane group capacities. The same stages of an intersection are queried repeatedly, and
+ * both are immutable.
  */
 const capacities = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
 
@@ -111,7 +118,7 @@ interface Bundle {
   readonly lanes: string[];
 }
 
-/** Groups whose lanes overlap and which are always lit together. */
+/** Clusters the signal groups that share lanes and are always green together. */
 const bundlesOf = ({ groups }: Intersection, stages: readonly Stage[]): Bundle[] => {
   const bundles: (Bundle & { readonly lit: string })[] = [];
   for (const group of groups) {
@@ -135,7 +142,7 @@ const lanesOf = ({ movements = [] }: Group): string[] => [
   ...new Set(movements.map(({ from }) => from)),
 ];
 
-/** What a second of green in each of `stages` is worth to `groups`. */
+/** Returns the effective green that `groups` receive per second of green in each of `stages`. */
 export const worthOf = (
   groups: readonly string[],
   stages: readonly Stage[],

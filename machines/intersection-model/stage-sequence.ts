@@ -1,9 +1,10 @@
 /**
- * Turns stages into timed sequences for the lamp driver: for each signal group what it shows until
- * when. Each sequence ends in red, so that the lamps end safely by themselves if the node dies.
- * Instants are milliseconds of the node's clock.
+ * Converts stages into timed sequences for the lamp driver, with one timeline of signal states per
+ * signal group. Every sequence ends in red, so the lamps reach a safe state on their own if the
+ * node crashes. Timestamps are in milliseconds on the node's clock.
  *
- * *Not taken:* a list of states of the whole intersection, because several nodes may share one.
+ * Rejected alternative: a list of states for the whole intersection. It does not work when several
+ * nodes share one intersection.
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -11,10 +12,16 @@ import type { Show } from '../../protocol/cluster/event.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
 import { litBy, losingProtection } from '../../protocol/district/queries.ts';
 
-/** Red after the last stage. Then the lamps flash if no new sequence has come. */
+/**
+ * Duration of the red after the last stage of a sequence. If no new sequence has arrived by its
+ * end, the lamps start flashing.
+ */
 export const TAIL_RED_MS = 3000;
 
-/** Least red of a group that gets green again in the next stage, whatever its red clearance. */
+/**
+ * Red revert: the minimum red of a signal group that returns to green in the next stage, regardless
+ * of its red clearance.
+ */
 export const BACK_RED_MS = 1000;
 
 type Timelines = Show['timelines'];
@@ -35,7 +42,10 @@ const groupsOf = (intersection: Intersection, stage: Stage): Group[] => {
 const longestMs = (groups: readonly Group[], of: (group: Group) => number) =>
   Math.max(0, ...groups.map((group) => of(group) * 1000));
 
-/** A change between two stages. `ended` lists groups of `from` that show amber already. */
+/**
+ * A change from one stage to the next. `ended` lists the signal groups of `from` that already show
+ * amber.
+ */
 export interface Change {
   readonly from: Stage;
   readonly to: Stage;
@@ -43,8 +53,8 @@ export interface Change {
 }
 
 /**
- * The groups that stay green through a change: without those that show amber already, and those
- * that lose their protection in it.
+ * Returns the signal groups that stay green through a stage change. Excludes groups that already
+ * show amber and groups that lose their protection in the change.
  */
 export const keptBy = (
   intersection: Pick<Intersection, 'yields'>,
@@ -56,8 +66,8 @@ export const keptBy = (
 };
 
 /**
- * From the end of the green of `from` to the start of that of `to`: amber, red clearance, red with
- * amber.
+ * Returns the intergreen time from the end of green in `from` to the start of green in `to`: amber,
+ * red clearance and red-amber.
  */
 export const changeMs = (intersection: Intersection, from: Stage, to: Stage): number =>
   changeDurationMs(intersection, { from, to });
@@ -76,14 +86,14 @@ export const changeDurationMs = (intersection: Intersection, change: Change): nu
   );
 };
 
-/** The amber part of a change. */
+/** Returns the duration of the amber interval of a stage change. */
 export const amberMs = (intersection: Intersection, change: Change): number => {
   const kept = keptBy(intersection, change);
   const ending = groupsOf(intersection, change.from).filter(({ id }) => !kept.has(id));
   return longestMs(ending, ({ amberS }) => amberS);
 };
 
-/** The minimum green of a stage, from its start. */
+/** Returns the minimum green of a stage, measured from the start of the stage. */
 export const minGreenMs = (intersection: Intersection, stage: Stage): number =>
   longestMs(groupsOf(intersection, stage), ({ minGreenS }) => minGreenS);
 
@@ -93,45 +103,58 @@ export const maxGreenMs = (intersection: Intersection, stage: Stage): number =>
     Math.min(...groupsOf(intersection, stage).map(({ maxGreenS }) => maxGreenS * 1000)),
   );
 
-/** Red that is long enough for whatever was lit before to be clear. */
+/** Returns an all-red time that is long enough to clear the intersection after any stage. */
 export const clearanceMs = ({ groups }: Intersection): number =>
   longestMs(groups, ({ amberS, redClearanceS }) => amberS + redClearanceS);
 
 export interface Green {
   readonly stage: Stage;
-  /** When its groups get green. */
+  /** Time at which the signal groups of the stage turn green. */
   readonly fromMs: number;
-  /** When the groups that do not stay green get amber. */
+  /** Time at which the signal groups that do not stay green turn amber. */
   readonly untilMs: number;
-  /** Sensors do not end it before this, because a transit vehicle made it longer. */
+  /**
+   * End of a transit priority extension. Sensor control does not end the green before this time.
+   */
   readonly leastUntilMs?: number;
-  /** Groups that show amber already, and so cannot stay green into what follows. */
+  /** Signal groups that already show amber and therefore cannot stay green into the next stage. */
   readonly ended?: readonly string[];
-  /** The plan that decided when this green ends. */
+  /** Id of the plan that determined the end of this green. */
   readonly plan?: string;
-  /** Why sensors ended the green before it. */
+  /** Reason why sensor control terminated the previous green. */
   readonly endedBy?: 'gapOut' | 'maxOut';
-  /** The call that it serves. */
+  /** Id of the call that this green serves. */
   readonly call?: string;
-  /** The plan's stage in whose place it stands, if it was made up for a call. */
+  /**
+   * For an ad hoc stage created for a call: the id of the stage whose position in the cycle it
+   * takes.
+   */
   readonly turn?: string;
-  /** Its place in the intersection's own program, if that is run to the second. */
+  /**
+   * Index of the step in the intersection's own program, if that program is run exactly as timed.
+   */
   readonly step?: number;
-  /** Whether the cluster's time was not known yet when its end was decided. */
+  /** True if cluster time was still unknown when the end of this green was decided. */
   readonly isAdrift?: true;
   /**
-   * What each group shows between the green before and this one, if that is not the usual change.
-   * Each lamp ends so long after the green before.
+   * Timeline of each signal group between the previous green and this one, if it differs from the
+   * standard stage change. Times are relative to the end of the previous green.
    */
   readonly change?: Timelines;
-  /** How long it must go on after its end, if nothing follows, for the minimum of its groups. */
+  /**
+   * Extra time that the green needs beyond `untilMs` to satisfy the minimum greens of its signal
+   * groups if no stage follows.
+   */
   readonly owedMs?: number;
 }
 
-/** When a green ends if nothing follows it. */
+/** Returns the end time of a green that no other stage follows. */
 const lastMs = ({ untilMs, owedMs = 0 }: Green): number => untilMs + owedMs;
 
-/** `now` (if any) goes on to its end, then `next` follows. After that every lamp ends in red. */
+/**
+ * Builds a sequence that runs `current` (if any) to its end, then runs `next`, and ends with all
+ * signal groups red.
+ */
 export const sequenceOf = (
   intersection: Intersection,
   { now, next }: { now: Green | null; next: Green },
@@ -147,8 +170,8 @@ export const sequenceOf = (
 };
 
 /**
- * `green`, which is lit, goes on to its end, which may have been put off. The driver must receive
- * it before `beforeMs`.
+ * Builds a sequence that runs the active `green` to its end, which may have been extended. The lamp
+ * driver must receive the sequence before `beforeMs`.
  */
 export const extendedSequence = (
   intersection: Intersection,
@@ -163,7 +186,7 @@ interface Course {
   readonly now: Green | null;
   readonly next: Green;
   readonly endMs: number;
-  /** Whether the group stays green from one to the other. */
+  /** True if the signal group stays green from `current` into `next`. */
   readonly isKept: boolean;
 }
 
@@ -179,7 +202,7 @@ const timelineOf = (
     steps.push({ lamp: first ?? 'red', untilMs: now.untilMs });
     steps.push(...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: now.untilMs + untilMs })));
   } else if (now && first) {
-    // A green that becomes permissive yields as soon as the stage ends.
+    // A protected green that becomes permissive must yield as soon as the stage ends.
     const goesOn = isKept && (second === 'green' || first !== 'green');
     steps.push({ lamp: first, untilMs: goesOn ? next.fromMs : now.untilMs });
     if (!isKept) steps.push({ lamp: 'amber', untilMs: now.untilMs + amberS * 1000 });

@@ -1,16 +1,18 @@
 /**
- * Knows which orders stand at this node's intersection, and tells the machines that carry them out.
+ * Tracks the operator orders that are active at this node's intersection and publishes them to the
+ * machines that execute them.
  *
- * *The end.* Orders end in time of day, by the clock of this host, so that one ends as ordered while
- * the node is cut off. The clock is asked again every minute, because it may be corrected. If it was
- * lost in a power cut and shows too early a time, the order lasts longer. That is the safe side:
- * people may be working in the junction. What is over is then removed from the log.
+ * *Expiry.* Orders expire by this host's wall clock, so they expire on time even while the node is
+ * partitioned. The clock is polled every minute, because it may be corrected. If a power cut has
+ * set the clock back, the order lasts longer. This is the safe direction, because crews may be
+ * working in the intersection. Expired orders are then removed from the replicated state.
  *
- * *What is forced* must end within a time of the district file. A later end is no order for this node,
- * whoever gave it: a sensor or button that is forgotten would mislead the signals for ever.
+ * *Forced inputs.* An order that forces a sensor or push button must expire within the limit in the
+ * district file. The node treats an order with a later expiry as invalid, regardless of its author,
+ * because a forgotten forced input would mislead signal control indefinitely.
  *
- * *After a start* the orders of the stored log stand until the committed log is known up to its end.
- * A snapshot that is older must not end flashing for a moment.
+ * *Restart.* Orders from the stored log stay active until the committed log has caught up with the
+ * end of the stored log. Otherwise an older snapshot could briefly interrupt ordered flashing.
  */
 import { assertEvent, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
@@ -19,26 +21,31 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isForced } from '../replicated-state/orders.ts';
 import type { StoredOrders } from './stored-orders.ts';
 
-/** How often the time of day is asked for while an order has an end. */
+/** Interval at which the wall clock is polled while any order has an expiry time. */
 const LOOK_MS = 60_000;
 const WAKE = 'orders:look';
 
-/** By how much the clocks of operators and nodes may differ. */
+/** Tolerated skew between the clocks of operators and nodes. */
 const CLOCKS_MS = 600_000;
 
 export interface OrdersInput {
   readonly intersection: Intersection | null;
-  /** The longest time for which something can be forced. An order that asks for more never stands. */
+  /**
+   * Maximum duration of a forced input. An order that requests a longer duration never becomes
+   * active.
+   */
   readonly forcedMsMax?: number;
   readonly stored: StoredOrders;
 }
 
 export interface Context extends OrdersInput {
-  /** All orders for the intersection, as far as the log is known. */
+  /** All orders for the intersection, according to the log entries known so far. */
   readonly orders: readonly Order[];
-  /** Whether the log is known at least as far as the node had it before its start. */
+  /**
+   * True once the committed log has caught up with the log that the node stored before it started.
+   */
   readonly isCaughtUp: boolean;
-  /** Those that were told last. */
+  /** The active orders that were last published in `orders.changed`. */
   readonly standing: readonly Order[];
 }
 
@@ -51,6 +58,13 @@ const isSame = (a: readonly Order[], b: readonly Order[]): boolean =>
 
 const hasEnd = ({ untilMs }: Order): boolean => untilMs !== undefined;
 
+/**
+ * State machine that tracks the operator orders (overrides) for one intersection.
+ *
+ * It follows the replicated log and emits `orders.changed` whenever the set of active orders
+ * changes. When an order expires, it requests an `order.end` log entry. Its input is the
+ * intersection, the orders found in the stored log, and the maximum duration of a forced input.
+ */
 export const ordersMachine = setup({
   types: {} as { input: OrdersInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -59,7 +73,7 @@ export const ordersMachine = setup({
       assertEvent(event, 'clock.due');
       return event.id === WAKE;
     },
-    /** Most entries order nothing. */
+    /** Skips log entries that do not affect orders, which is most of them. */
     isOfOrders: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
       if (!context.isCaughtUp) return true;
@@ -80,7 +94,10 @@ export const ordersMachine = setup({
         orders: orders.filter((order) => order.intersection === intersection?.id),
       });
     }),
-    /** Orders without an end need no clock. */
+    /**
+     * Publishes the active orders and removes expired ones. Reads the wall clock only if an order
+     * has an expiry time.
+     */
     tellOrders: enqueueActions(({ context, event, enqueue }) => {
       const { orders, standing, intersection } = context;
       const wallMs = event.type === 'clock.told' ? event.wallMs : undefined;
@@ -123,7 +140,8 @@ export const ordersMachine = setup({
     starting: {
       always: { guard: 'hasNoIntersection', target: 'idle' },
       on: {
-        // Nothing is commanded before this, so nobody has to know earlier.
+        // The node sends no lamp commands before this event, so orders need not be published
+        // earlier.
         'membership.settled': { target: 'following', actions: 'tellOrders' },
         'replica.committed': { guard: 'isOfOrders', actions: 'followLog' },
         'replica.restored': { actions: 'followLog' },

@@ -1,9 +1,9 @@
 /**
- * Finds the orders that stood before a node was restarted, in its log: people may be working in the
- * junction, and the node may be cut off, so that nobody tells it what is committed.
+ * Recovers from the stored log the operator orders that were active before a restart. Crews may be
+ * working in the intersection, and a partitioned node cannot learn which entries are committed.
  *
- * The last entries may never have been committed. An order among them stands until the committed log
- * is known up to there.
+ * The last stored entries may never have been committed. An order in those entries stays active
+ * until the committed log has caught up with them.
  */
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -12,7 +12,7 @@ import { apply, initialState } from '../replicated-state/apply-command.ts';
 
 export interface StoredOrders {
   readonly orders: readonly Order[];
-  /** The last entry of the stored log. */
+  /** Index and term of the last entry in the stored log. */
   readonly index: number;
   readonly term: number;
 }

@@ -1,11 +1,12 @@
 /**
- * Actuated control in NEMA's terms. A green goes on while vehicles keep arriving for it (passage).
- * It ends at the first gap (gap-out) or, while somebody waits elsewhere, at its maximum (max-out).
- * The next stage with a call follows. Without a call the present green rests. A gap does not end a
- * green on maximum recall.
+ * Actuated control, in NEMA terms. A green is extended while vehicles keep arriving within the
+ * passage time. It gaps out at the first gap, or maxes out at its maximum green if there is a
+ * conflicting call. The next stage with a call is then served. Without a conflicting call, the
+ * controller rests in green. A green on maximum recall does not gap out.
  *
- * Who has waited too long is served next, in whatever order: where six streets are all full, greens
- * that last to their maximum would make somebody wait for five minutes.
+ * An overdue signal group is served next, regardless of the stage order. Otherwise, at an
+ * intersection with six saturated approaches, greens that all max out would cause waits of five
+ * minutes.
  */
 import type { Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
@@ -14,13 +15,14 @@ import { isHeldToMaximum } from '../vehicle-detection/recall.ts';
 import type { TrafficView } from './planner-input.ts';
 
 /**
- * Passage time, in seconds: a vehicle that can reach the stop line within it keeps the green going.
+ * Passage time in seconds. A vehicle that can reach the stop line within this time extends the
+ * green.
  */
 const PASSAGE_S = 3;
 
 /**
- * The stage that is to follow now, or null if the present green goes on. `greenMs` is how long it
- * has lasted.
+ * Returns the stage to switch to now, or null to extend the current green. `greenMs` is the elapsed
+ * green time.
  */
 export const actuate = (view: TrafficView, greenMs: number): Stage | null => {
   const { intersection, stage, expected } = view;
@@ -35,7 +37,7 @@ export const actuate = (view: TrafficView, greenMs: number): Stage | null => {
   return isComing(view) ? null : next;
 };
 
-/** Whether a vehicle comes that keeps the present green going. */
+/** True if a vehicle arrives within the passage time and extends the current green. */
 const isComing = ({ stage, expected }: Pick<TrafficView, 'stage' | 'expected'>): boolean => {
   const lit = new Set(litBy(stage));
   const blind = new Set([...expected.stuck, ...expected.barred]);
@@ -46,13 +48,16 @@ const isComing = ({ stage, expected }: Pick<TrafficView, 'stage' | 'expected'>):
   });
 };
 
-/** What engineers call the end of a green that sensors end now; undefined if they force it off. */
+/**
+ * Classifies the termination of the current green as gap out or max out. Returns undefined if
+ * sensor control forces the green off.
+ */
 export const endedBy = (view: TrafficView, greenMs: number): 'gapOut' | 'maxOut' | undefined => {
   if (!isComing(view)) return 'gapOut';
   return greenMs >= maxGreenMs(view.intersection, view.stage) ? 'maxOut' : undefined;
 };
 
-/** The next stage in order that serves somebody whom the present one does not serve. */
+/** Returns the next stage in sequence that has a call which the current stage does not serve. */
 const calledAfter = (view: TrafficView): Stage | null => {
   const { stage, expected, walks } = view;
   const lit = new Set(litBy(stage));
@@ -63,7 +68,7 @@ const calledAfter = (view: TrafficView): Stage | null => {
   return stageAfter(view, new Set([...waiting, ...others]));
 };
 
-/** The next stage in order that serves one of these groups. */
+/** Returns the next stage in sequence that serves one of the signal groups in `calls`. */
 const stageAfter = (
   { intersection: { stages }, stage }: TrafficView,
   calls: ReadonlySet<string>,

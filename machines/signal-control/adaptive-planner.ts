@@ -1,19 +1,20 @@
 /**
- * Plans one intersection by itself for the next minute: whether the present green ends now, and
- * which stage follows. It runs again at every step of the sensors, so only the first moment of each
- * plan is carried out (a rolling horizon, as in SURTRAC: Xie et al. 2012).
+ * Plans the next minute of a single intersection: whether the current green ends now, and which
+ * stage follows. The planner reruns at every sensor step, so only the first decision of each plan
+ * is executed (a rolling horizon, as in SURTRAC: Xie et al. 2012).
  *
- * Some hundred plans are compared. Each ends the present green now or a little later and continues
- * with one of the other stages, or holds the green. It is completed greedily, with the stage that
- * discharges most vehicles in the time that it takes. A plan costs the delay of all vehicles in
- * sight, and a little for each second that it keeps the intersection busy.
+ * The planner compares candidate plans, on the order of a hundred. Each candidate either holds the
+ * current green, or ends it now or slightly later and switches to another stage. A greedy rollout
+ * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
+ * cost of a plan is the delay of all detected vehicles plus a small penalty for each second until
+ * its last stage ends.
  *
- * The work is bounded by candidates × stages × vehicles. It is pure arithmetic: the same input
- * gives the same advice.
+ * The work is bounded by candidates × stages × vehicles. The planner is deterministic: the same
+ * input gives the same decision.
  *
- * *Not taken:* learned weights, which nobody can explain to those who wait; an exact search, which
- * is better in its own model and no better on the road; simulating the gaps that a yielding stream
- * finds, which made delays no shorter.
+ * Rejected alternatives: learned weights, which cannot be explained to road users; an exact search,
+ * which is better in its own model but not on the road; and simulating the gaps that a permissive
+ * movement finds, which did not reduce delay.
  */
 import type { Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
@@ -27,27 +28,27 @@ import {
 } from './planner-input.ts';
 import { Discharge } from './queue-discharge.ts';
 
-/** How far ahead it plans. In seconds. */
+/** Planning horizon in seconds. */
 const HORIZON_S = 60;
-/** When the present green may end. In seconds from now. */
+/** Candidate end times of the current green, in seconds from now. */
 const ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
-/** Stages in one plan. */
+/** Maximum number of stages in one plan. */
 const STAGES_MAX = 12;
 /**
- * The least time that a stage is assumed to need, so that a stage with a single vehicle does not
- * always win.
+ * Lower bound on the stage duration used to compute discharge rates, so that a stage with a single
+ * vehicle does not always win.
  */
 const STAGE_S_MIN = 3;
 /**
- * Cost of each second until the last stage of a plan ends, in vehicles. It stands for vehicles that
- * are still out of sight and will find the intersection busy. The present green goes on unless a
- * change is worth that.
+ * Penalty, in vehicles, for each second until the last stage of a plan ends. It accounts for
+ * undetected vehicles that will arrive while the intersection is busy. The current green continues
+ * unless a stage change saves more than this penalty.
  */
 const BUSY_COST = 1;
-/** By how much another plan must be better. */
+/** Minimum cost improvement for a plan to replace the best plan so far. */
 const EPSILON = 1e-9;
 
-/** The stage that is to follow now, or null if the present green goes on. */
+/** Returns the stage to switch to now, or null to extend the current green. */
 export const planNextStage = (told: TrafficView): Stage | null => {
   const view = looking(told);
   const { crossroads, now } = placed(view);
@@ -57,7 +58,9 @@ export const planNextStage = (told: TrafficView): Stage | null => {
   return next?.endS === 0 ? (crossroads.stages[next.place] as Stage) : null;
 };
 
-/** How many of the vehicles in sight have not left after a minute, by the plan for it. */
+/**
+ * Returns the number of detected vehicles that the best plan does not discharge within a minute.
+ */
 export const expectedToWait = (view: TrafficView): number => {
   const { crossroads, now } = placed(view);
   const board = takeSnapshot(crossroads, view);
@@ -68,7 +71,7 @@ export const expectedToWait = (view: TrafficView): number => {
   return course.waiting;
 };
 
-/** A stage of a plan, in seconds from now. */
+/** One stage of a plan. Times are in seconds from now. */
 export interface PlannedGreen {
   readonly stage: Stage;
   readonly fromS: number;
@@ -76,8 +79,8 @@ export interface PlannedGreen {
 }
 
 /**
- * The stages of the best plan for the next minute, the present one first. The last one is left open
- * by the plan: nobody in sight needs another.
+ * Returns the stages of the best plan for the next minute, starting with the current stage. The
+ * last stage is open-ended, because no detected vehicle needs another stage.
  */
 export const planAhead = (told: TrafficView): PlannedGreen[] => {
   const view = looking(told);
@@ -92,7 +95,10 @@ export const planAhead = (told: TrafficView): PlannedGreen[] => {
   return greens;
 };
 
-/** How the best plan goes on after the present green; null if that is best held for a minute. */
+/**
+ * Returns the first stage change of the best plan, or null if holding the current green for the
+ * whole horizon is best.
+ */
 const bestPlan = (crossroads: StageTable, board: QueueSnapshot, now: number): Next | null => {
   let bestCost = Number.POSITIVE_INFINITY;
   let best: Next | null = null;
@@ -112,8 +118,8 @@ const bestPlan = (crossroads: StageTable, board: QueueSnapshot, now: number): Ne
 };
 
 /**
- * Vehicles that neighbours forecast count only while nobody is in sight who could lose time by it.
- * Planning with them as with vehicles in sight made delays longer.
+ * Uses the vehicles forecast by neighbours only while there is no detected traffic that they could
+ * delay. Treating forecast vehicles like detected ones increased delay.
  */
 const looking = (view: TrafficView): TrafficView => {
   const { expected, walks } = view;
@@ -122,7 +128,7 @@ const looking = (view: TrafficView): TrafficView => {
   return { ...view, expected: { ...expected, lanes: expected.coming } };
 };
 
-/** The stages as numbers, and which of them is green. */
+/** Returns the stage table and the index of the current stage in it. */
 const placed = ({ intersection, stage }: TrafficView): { crossroads: StageTable; now: number } => {
   const crossroads = stageTableOf(intersection);
   const now = crossroads.stages.indexOf(stage);
@@ -132,8 +138,8 @@ const placed = ({ intersection, stage }: TrafficView): { crossroads: StageTable;
 };
 
 /**
- * The stage for a group that has waited too long. A protected green is preferred to a permissive
- * one.
+ * Returns the stage that serves the most overdue signal group, preferring a protected green to a
+ * permissive one.
  */
 const overdueStage = (
   { stages }: StageTable,
@@ -156,13 +162,16 @@ const opening = (board: QueueSnapshot, now: number, untilS: number): Discharge =
 
 interface Next {
   readonly started: Discharge;
-  /** The stage that ends at `endS`, and the one that follows. */
+  /** Index of the stage that ends at `endS`. The stage at `stageIndex` follows it. */
   readonly from: number;
   readonly endS: number;
   readonly place: number;
 }
 
-/** A plan whose next stage is given. It is left unfinished once its cost exceeds `most`. */
+/**
+ * Simulates a plan from its first stage change with a greedy rollout. Stops early once the delay
+ * exceeds `costLimit`.
+ */
 const played = (
   crossroads: StageTable,
   next: Next,

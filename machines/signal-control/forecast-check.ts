@@ -1,28 +1,38 @@
 /**
- * Checks the adaptive planner against what happens. The planner knows which queues it cannot clear
- * within a minute. If many more vehicles wait for longer, again and again, something is not as it
- * believes: sensors, lanes, or how traffic drives here. Then the intersection runs the program that
- * was imported with the network, and tries again later. Pure helper functions for `phases.ts`.
+ * Compares the predictions of the adaptive planner with observed traffic. The planner predicts how
+ * many vehicles it cannot discharge within a minute. If far more vehicles repeatedly wait that
+ * long, its model of the sensors, lanes or driver behaviour is wrong. The intersection then falls
+ * back to the program that was imported with the network and retries adaptive control later. Pure
+ * helper functions for `phases.ts`.
  */
 import { expectedToWait } from './adaptive-planner.ts';
 import type { TrafficView } from './planner-input.ts';
 
-/** How far a forecast reaches, and how often one is noted. In milliseconds. */
+/** Prediction horizon, and the interval at which predictions are recorded, in milliseconds. */
 const REACH_MS = 60_000;
 const NOTED_MS = 10_000;
-/** More vehicles than forecast are a surprise from this number on, and from this factor on. */
+/**
+ * A prediction is wrong if the observed queue exceeds `factor` times the predicted queue by more
+ * than `margin` vehicles.
+ */
 const SURPRISE = { more: 5, factor: 2 };
-/** How many more surprises than correct forecasts make a doubt: five minutes of them. */
+/**
+ * Excess of wrong over correct predictions that triggers the fallback. Equals five minutes of
+ * predictions.
+ */
 const SURPRISES_MAX = 30;
-/** How long a doubt lasts. In milliseconds. */
+/** Duration of the fallback in milliseconds. */
 const DOUBT_MS = 600_000;
 
 export interface ForecastCheck {
-  /** How many vehicles were expected to wait until a minute after each moment. */
+  /**
+   * Recorded predictions: the number of vehicles expected to be still waiting one minute after
+   * `atMs`.
+   */
   readonly forecasts: readonly { readonly atMs: number; readonly waiting: number }[];
-  /** How many more forecasts were wrong of late than right. */
+  /** Number of recent wrong predictions minus the number of correct ones, never below zero. */
   readonly surprises: number;
-  /** Until when the planner is not relied on; null before the first doubt. */
+  /** Time until which the adaptive planner is disabled, or null before the first fallback. */
   readonly doubtUntilMs: number | null;
 }
 
@@ -35,7 +45,7 @@ export const initialForecastCheck: ForecastCheck = {
 export const isInDoubt = ({ doubtUntilMs }: ForecastCheck, at: number): boolean =>
   doubtUntilMs !== null && at < doubtUntilMs;
 
-/** The check after one more step of adaptive control. */
+/** Returns the state of the forecast check after one more step of adaptive control. */
 export const checkForecast = (
   check: ForecastCheck,
   view: TrafficView,

@@ -1,15 +1,16 @@
 /**
- * Runs the timetable of an intersection's own program, under fixed control. Pure helper functions
- * for `stage-choice.ts`.
+ * Runs the timetable of an intersection's own program under fixed-time control. Pure helper
+ * functions for `stage-choice.ts`.
  *
- * The timetable says for each group when it is green, and the controller thinks in stages. So a cycle
- * is divided into *steps*: times in which no lamp changes and somebody has green. A step is a stage
- * like any other: it may last longer or shorter, for a preemption, a transit vehicle, or to come into
- * step with the cluster's time. What the lamps do between two steps is taken from the timetable:
- * greens that end one after the other, times in which all have red, brief greens.
+ * The timetable specifies green times per signal group, but the controller is stage-based. The
+ * cycle is therefore divided into *steps*: intervals in which no signal changes and at least one
+ * group is green. A step is treated like any other stage. It can be lengthened or shortened for
+ * preemption, transit priority or synchronisation with cluster time. The signal states between two
+ * steps come from the timetable, including staggered ends of green, all-red intervals and brief
+ * greens.
  *
- * A step may be shorter than the minimum of its groups, because their greens began before it or go on
- * after it. Then it is only ever made longer.
+ * A step can be shorter than the minimum green of its signal groups, because their greens start
+ * before it or continue after it. Such a step is only ever lengthened.
  */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Program, Stage, Timetable } from '../../protocol/district/district.ts';
@@ -33,15 +34,24 @@ import {
 
 type Change = NonNullable<Green['change']>;
 
-/** Shorter times without a change are a part of the change around them. */
+/**
+ * Minimum duration of a step. A shorter steady interval becomes part of the surrounding stage
+ * change.
+ */
 const STEP_MS_MIN = 3000;
-/** A longer green is sent in parts, because sequences may reach only so far ahead. */
+/**
+ * Maximum duration of a step. A longer green is split, because a lamp sequence may only extend a
+ * limited time ahead.
+ */
 const STEP_MS_MAX = 120_000;
 
-/** Intersections never change, and their program is asked for at every green. */
+/**
+ * Cache of compiled programs. Intersections are immutable, and the program is needed at every
+ * green.
+ */
 const programs = new WeakMap<Intersection, OwnProgram | null>();
 
-/** The program that an intersection can run to the second; null without one. */
+/** Returns the program that the intersection can run exactly as timed, or null if it has none. */
 export const ownProgram = (intersection: Intersection): OwnProgram | null => {
   const known = programs.get(intersection);
   if (known !== undefined) return known;
@@ -51,10 +61,10 @@ export const ownProgram = (intersection: Intersection): OwnProgram | null => {
   return made;
 };
 
-/** A lamp, or red while those whom the group let in are still inside. */
+/** A signal state, or `clearing` for red during the signal group's red clearance. */
 type Shown = Lamp | 'clearing';
 
-/** What all groups show for a part of the cycle. */
+/** The signal states of all groups during one interval of the cycle. */
 interface Span {
   readonly lamps: Readonly<Record<string, Shown>>;
   readonly fromMs: number;
@@ -93,14 +103,17 @@ const readProgram = (
       fromMs: span.fromMs,
       untilMs: span.untilMs,
       changeMs,
-      owedMs: owedMs(intersection, runs, { span, cycleMs }),
+      owedMs: computeMinGreenDeficitMs(intersection, runs, { span, cycleMs }),
       ...(!isUsual(intersection, [from, to], { changeMs, change }) && { change }),
     };
   });
   return { cycleMs, offsetMs: program.offsetS * 1000, steps };
 };
 
-/** What the lamps show through a cycle, in order. The last span may go on into the next cycle. */
+/**
+ * Divides a cycle into intervals of constant signal states, in time order. The last interval may
+ * wrap into the next cycle.
+ */
 const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number): Span[] => {
   const clearMs = new Map(groups.map(({ id, redClearanceS }) => [id, redClearanceS * 1000]));
   const changes = runs.flatMap((run) => {
@@ -112,7 +125,8 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
     const fromMs = (first?.atMs ?? 0) - run.redAmberS * 1000;
     const endMs = run.untilS * 1000;
     const redMs = endMs + run.amberS * 1000;
-    // The next green of the group may begin before everybody has left, who are its own.
+    // A signal group's next green may start before its red clearance ends, because the group does
+    // not conflict with its own traffic.
     const nextMs = Math.min(
       ...runs.flatMap((one) => {
         const startMs = (one.fromS - one.redAmberS) * 1000;
@@ -134,7 +148,8 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
       atMs: Math.round(mod(atMs, cycleMs)) % cycleMs,
     }));
   });
-  // Of changes of one group at one instant, greens count, and otherwise the last.
+  // If a signal group has several changes at the same time, a green takes precedence. Otherwise the
+  // last change wins.
   const lamps: Record<string, Shown> = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
   const instants = [...new Set(changes.map(({ atMs }) => atMs))].sort((a, b) => a - b);
   const pass = (atMs: number) => {
@@ -142,7 +157,7 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
     const [greens, others] = [now.filter(({ lamp }) => isLit(lamp)), now];
     for (const { group, lamp } of [...others, ...greens]) lamps[group] = lamp;
   };
-  // After a first round the lamps are those with which a cycle begins.
+  // A first pass over the cycle establishes the signal states at the start of a cycle.
   for (const atMs of instants) pass(atMs);
   if (instants.length === 0) return [];
   const spans = instants.map((atMs, k): Span => {
@@ -178,7 +193,10 @@ const inParts = (span: Span): Span[] => {
   }));
 };
 
-/** The stage that lights the same, or one made up under the name of the program's step. */
+/**
+ * Returns the configured stage with the same signal states, or an ad hoc stage named after the
+ * program step.
+ */
 const stageOf = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }: Span): Stage => {
   const lit = (wanted: Shown) => Object.keys(lamps).filter((group) => lamps[group] === wanted);
   const [green, permissive] = [lit('green'), lit('greenPermissive')];
@@ -193,14 +211,14 @@ const stageOf = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }
   return { ...shown, id: (step ?? steps[0])?.stage ?? '' };
 };
 
-/** Whether two stages light the same groups in the same way. */
+/** True if two stages have the same protected and permissive signal groups. */
 export const isSame = (a: Stage, b: Stage): boolean => {
   const alike = (mine: readonly string[] = [], others: readonly string[] = []) =>
     mine.length === others.length && mine.every((id) => others.includes(id));
   return alike(a.green, b.green) && alike(a.permissive, b.permissive);
 };
 
-/** The lamps from one instant of the cycle to another, counted from the first. */
+/** Returns the signal timelines between two times in the cycle, relative to `fromMs`. */
 const changeOf = (
   spans: readonly Span[],
   fromMs: number,
@@ -228,7 +246,10 @@ const changeOf = (
   return change;
 };
 
-/** Whether the lamps change as the controller would change them between these stages. */
+/**
+ * True if `change` equals the standard stage change that the controller would generate between the
+ * two stages.
+ */
 const isUsual = (
   intersection: Intersection,
   [from, to]: readonly [Stage, Stage],
@@ -258,7 +279,7 @@ const withoutEmpty = (steps: Steps): Steps => {
   return left;
 };
 
-const owedMs = (
+const computeMinGreenDeficitMs = (
   { groups }: Intersection,
   runs: readonly Run[],
   { span, cycleMs }: { readonly span: Span; readonly cycleMs: number },
@@ -274,25 +295,26 @@ const owedMs = (
   );
 };
 
-/** The place of a green in the program. */
+/** Returns the index of the program step that matches a green. */
 const placeOf = ({ steps }: OwnProgram, { stage, step = -1 }: Green): number => {
   const places = steps.map((_, k) => (Math.max(step, 0) + k) % steps.length);
   return places.find((k) => isSame((steps[k] as Step).stage, stage)) ?? step;
 };
 
-/** What has to be known to continue a program. */
+/** The state needed to continue a program. */
 export interface Running {
   readonly intersection: Intersection;
   readonly own: OwnProgram;
   readonly offsetMs: number | null;
-  /** The present green, or null if the next one begins at `fromMs` from red. */
+  /** The current green, or null if the next green starts from all-red at `fromMs`. */
   readonly now: Green | null;
   readonly fromMs: number;
 }
 
 /**
- * The green that follows by the program. Whoever starts, or did not know the cluster's time before,
- * goes on where the program is by now. All others keep the order, so that nobody loses a turn.
+ * Returns the next green of the program. A node that is starting up, or has just learned cluster
+ * time, jumps to the program's current position in the cycle. Otherwise the steps run in order, so
+ * that no signal group is skipped.
  */
 export const followingStep = (running: Running): Green => {
   const { own, offsetMs, now } = running;
@@ -321,8 +343,8 @@ export const followingStep = (running: Running): Green => {
 };
 
 /**
- * The present green, which lasts until its groups have their minimum if the program does not go on
- * where it is, because the cluster's time has become known.
+ * Extends the current green to satisfy its minimum greens if the program is about to jump because
+ * cluster time has become known. Otherwise returns the green unchanged.
  */
 export const beforeLeap = (now: Green, offsetMs: number | null): Green => {
   const { owedMs = 0, ...rest } = now;
@@ -330,11 +352,13 @@ export const beforeLeap = (now: Green, offsetMs: number | null): Green => {
   return isLeap ? { ...rest, untilMs: now.untilMs + owedMs } : now;
 };
 
-/** When a step begins after the usual change. */
+/** Returns the start time of a step after a standard stage change. */
 const startOf = ({ intersection, now, fromMs }: Running, { stage }: Step): number =>
   now ? now.untilMs + changeMs(intersection, now.stage, stage) : fromMs;
 
-/** The step that ends soonest by the program, of those that still get their minimum until then. */
+/**
+ * Returns the step with the earliest scheduled end that still leaves time for its minimum green.
+ */
 const soonestInStep = (running: Running, offsetMs: number): Green => {
   const { intersection, own } = running;
   const greens = own.steps.map((step, place): Green => {
@@ -346,19 +370,28 @@ const soonestInStep = (running: Running, offsetMs: number): Green => {
   return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
 };
 
-/** By how much a step may miss its minimum to stay in step, because clocks are never equal. */
+/**
+ * Amount by which a step may fall short of its minimum duration and still count as synchronised. It
+ * allows for clock drift.
+ */
 const DRIFT_MS = 10;
-/** The same for the first step of a cycle, so that a program without any slack comes into step too. */
+/**
+ * Amount by which the first step of a cycle may be shortened, so that a program without slack can
+ * also synchronise.
+ */
 const NUDGE_MS = 30;
 
 interface Begun {
   readonly place: number;
   readonly fromMs: number;
-  /** Whether its greens all begin with it, and so need their minimum. */
+  /**
+   * True if all greens of the step start with it, so that the step must last their full minimum
+   * green.
+   */
   readonly isWhole: boolean;
 }
 
-/** How long a step may last. */
+/** Returns the minimum, planned and maximum duration of a step. */
 export const stepBounds = (
   intersection: Intersection,
   { steps }: OwnProgram,
@@ -371,11 +404,14 @@ export const stepBounds = (
   return greenBounds(intersection, stage, { least, planned: Math.max(plannedMs, least) });
 };
 
-/** By how much the steps of one cycle can be shorter in total, and by how much longer. */
+/** Returns the total time by which the steps of one cycle can be shortened and lengthened. */
 export const programSlack = (intersection: Intersection, own: OwnProgram) =>
   slackOf(own.steps.map((_, place) => stepBounds(intersection, own, { place, isWhole: false })));
 
-/** The length of a step: until the program ends it, or as near to that as its bounds allow. */
+/**
+ * Returns the duration that ends a step at its scheduled time, or as close to that time as its
+ * bounds allow.
+ */
 const lengthMs = (
   { intersection, own, offsetMs }: Running,
   { place, fromMs, isWhole }: Begun,

@@ -1,39 +1,41 @@
 /**
- * Decides what the lamps of one intersection show: stages in the order of the plan, each for at
- * least its minimum green, with amber and red clearance between them.
+ * The stage controller of one intersection. It runs the stages in plan order, each for at least its
+ * minimum green, with amber and red clearance between them.
  *
- * It never commands a colour, only timed sequences that end in red. It decides the next stage and
- * sends it to the lamps a little before the present one ends (`sequenceLeadMs`), because timers
- * come late. The lamps follow what was sent, so a late decision changes nothing that is lit.
+ * It never commands a colour directly, only timed sequences that end in red. Because timers can
+ * fire late, it decides the next stage and sends it to the lamp driver `sequenceLeadMs` before the
+ * current stage ends. The lamps follow the sequence already sent, so a late decision does not
+ * change the current signal states.
  *
- * *Coordination.* With a plan and the cluster's time, a stage ends where the plan's cycle says (its
- * force-off, NTCIP 1202). A node that is out of step lengthens or shortens its greens within their
- * bounds until it is in step again. Without either it runs the same stages freely. It depends on no
- * other node, so a node that is cut off goes on alone: by the last plan that it knows and, while
- * its clock stays near the cluster's, in step with the others.
+ * *Coordination.* With a plan and cluster time, each stage ends at its force-off point in the
+ * plan's cycle (NTCIP 1202). A node that is out of sync lengthens or shortens its greens within
+ * their bounds until it is synchronised again. Without a plan or cluster time, it runs the same
+ * stages in free operation. The controller depends on no other node. A partitioned node keeps
+ * running the last plan that it knows, and stays coordinated as long as its clock stays close to
+ * cluster time.
  *
- * *Preemption.* A call comes from the log, or from an input of the cabinet, which needs no log and
- * goes first. The called group gets green as soon as that is safe: the present green has its
- * minimum, amber and clearance, and then a stage with the called group follows. That stage is
- * *held*: its end is put off by a little again and again, so that the lamps end by themselves if
- * the node dies. One sequence as long as the call would leave that to the driver alone. When the
- * call is over the stages go on in the order of the plan, and come into step as after any other
- * delay.
+ * *Preemption.* A call comes from the log or from a cabinet input. Cabinet inputs do not need the
+ * log and take precedence. The called signal group gets green as soon as it is safe: the current
+ * green completes its minimum green, amber and red clearance, and a stage with the called group
+ * follows. That stage is *held* by repeated short extensions, so the sequence expires on its own if
+ * the node crashes. With one sequence for the whole call, only the lamp driver could end the green.
+ * After the call, the stages resume in plan order and resynchronise as after any other delay.
  *
- * *Replacing a sequence.* A sequence that was sent can be replaced until the lamps reach the point
- * where the two differ. The driver rejects one that comes too late, and then this machine starts
- * again from red.
+ * *Replacing a sequence.* A sequence that has been sent can be replaced until the lamps reach the
+ * point where the old and new sequences differ. The lamp driver rejects a late replacement, and
+ * this machine then restarts from all-red.
  *
- * *Deciding once.* Which calls are served is decided when an alarm rings and kept in the context
+ * *Deciding once.* The calls to serve are selected when a timer fires and are stored in the context
  * (`preemption`, `priority`). Guards read that decision, and actions turn it into a sequence.
  *
- * *Orders.* While people have ordered flashing or dark lamps, this machine commands no sequence. The
- * lamp driver ends every green and does the rest, for a few minutes at a time, so that the order
- * outlasts a restart of the node. An ordered stage is held like that of a preemption, and comes after
- * all of these.
+ * *Operator orders.* While an operator has ordered flashing or dark lamps, this machine sends no
+ * sequences. The lamp driver ends all greens and maintains the ordered state for a few minutes per
+ * command, so the order survives a node restart. An ordered stage is held like a preemption stage,
+ * but has lower priority than all preemptions.
  *
- * *Sensors.* At each step of the sensors this machine asks `sensor-control.ts` whether the green
- * ends. A planner with a machine of its own would plan by what was lit, and not by what is lit.
+ * *Sensors.* At every sensor step, this machine calls `sensor-control.ts` to decide whether the
+ * green ends. A planner in a separate machine would plan from a stale stage instead of the current
+ * one.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -93,49 +95,52 @@ import {
   withSubscriber,
 } from './status-subscribers.ts';
 
-/** By how many leads the end of a held green is put off. */
+/** Length of each extension of a held green, in multiples of `sequenceLeadMs`. */
 const HOLD_LEADS = 3;
-/** For how long the lamp driver flashes by order if this node dies. */
+/**
+ * Validity of one flash command: the lamp driver continues ordered flashing for this long if the
+ * node crashes.
+ */
 const FLASH_MS = 240_000;
-/** How often that is put off. */
+/** Interval at which the flash command is renewed. */
 const FLASH_AGAIN_MS = 30_000;
 
 export interface PhasesInput {
   readonly id: string;
   readonly timing: Timing;
   readonly intersection: Intersection | null;
-  /** The plan that the node's store had at the start, to begin with. */
+  /** The initial plan, loaded from the node's store at startup. */
   readonly plan?: Plan | null;
 }
 
 export interface Context extends PhasesInput {
   readonly plan: Plan | null;
-  /** The cluster's time minus the node's clock, once known. */
+  /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly offsetMs: number | null;
-  /** The present green, or the last one. */
+  /** The current green, or the most recent one during a stage change. */
   readonly now: Green | null;
-  /** The green that was sent to follow. */
+  /** The next green, once it has been sent to the lamp driver. */
   readonly next: Green | null;
-  /** What the lamp driver reports. */
+  /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
-  /** What people ordered here. */
+  /** The active operator orders for this intersection. */
   readonly orders: readonly Order[];
   readonly calls: readonly Call[];
   /**
-   * The preemption that is served, and the transit vehicle for which the present green is still to
-   * be made longer or shorter. Both are chosen from `calls` when an alarm rings, and not before.
-   * The alarm rings at once, after all waiting events: a node that catches up receives old calls
-   * together with their ends, and must not end a green for them.
+   * The preemption being served. `priority` is the transit call for which the current green has yet
+   * to be extended or shortened. Both are selected from `calls` only when the call timer fires.
+   * That timer fires immediately, but after all queued events: a node that is catching up on the
+   * log receives old calls together with their cancellations, and must not end a green for them.
    */
   readonly preemption: Call | null;
   readonly priority: Call | null;
-  /** Groups with a pedestrian call. */
+  /** Signal groups with a pedestrian call. */
   readonly walks: readonly string[];
-  /** The traffic estimate; null without sensors. */
+  /** The latest traffic estimate, or null without sensors. */
   readonly expected: TrafficEstimate | null;
-  /** How well the adaptive planner foresees what happens. */
+  /** Tracks the prediction accuracy of the adaptive planner. */
   readonly forecasts: ForecastCheck;
-  /** Operators who are sent the status of the lamps. */
+  /** Operators who have subscribed to the lamp status. */
   readonly subscribers: readonly Subscriber[];
 }
 
@@ -146,14 +151,15 @@ export type Events =
   | FactAs<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
   | FactAs<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
 
-/** Whether the driver reports that all groups of the stage are lit. */
+/** True if the lamp driver reports that all signal groups of the stage are lit. */
 const isShown = ({ shown }: Context, { stage }: Green): boolean =>
   litBy(stage).every((group) => isLit(shown?.[group] ?? 'red'));
 
 /**
- * The present green. It counts from now if the driver has not lit all of it yet, because the stage
- * before ended late or the driver's report is still on its way. The driver lights nothing for less
- * than its minimum, and counts that from when it lit the lamp.
+ * Returns the current green, with its start moved to `at` if the lamp driver has not yet confirmed
+ * all of its signal groups. This happens when the previous stage ended late or the driver's report
+ * is still in transit. The driver enforces each minimum green from the time at which it switched
+ * the lamp on.
  */
 const confirmedGreen = (context: Context, at: number): Green | null => {
   const { now } = context;
@@ -177,19 +183,17 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   return { ...situation, own, ...(isFixed && { expected: null }) };
 };
 
-/** Whether the present stage serves the call. */
+/** True if the current stage serves the call. */
 const isServing = ({ now }: Context, call: Call | null | undefined): boolean =>
   !!call && now !== null && isServedBy(now.stage, call);
 
-/**
- * Whether the sequence that was sent can still be replaced, because its next amber has not begun.
- */
+/** True if the last sequence can still be replaced, because its next amber has not started. */
 const isReplaceable = ({ now }: Context, at: number): boolean =>
   at + AT_ONCE_MS <= (now?.untilMs ?? 0);
 
 /**
- * Chooses the calls to serve during a green. A preemption goes first. A transit vehicle changes
- * each green once.
+ * Selects the calls to serve during a green. Preemption takes precedence over transit priority. A
+ * transit call adjusts each green at most once.
  */
 const callsToServe = (calls: readonly Call[], now: Green | null, at: number) => {
   const preemption = standingPreemption(calls, at) ?? null;
@@ -198,7 +202,7 @@ const callsToServe = (calls: readonly Call[], now: Green | null, at: number) => 
   return { preemption, priority: (isDue && transit) || null };
 };
 
-/** The mode of control that is reported to operators. */
+/** Returns the control mode that is reported to operators. */
 const modeOf = (context: Context, at: number): string => {
   const lamps = orderedLamps(context.orders);
   if (lamps) return lamps === 'amber' ? 'flash' : 'dark';
@@ -212,10 +216,14 @@ const modeOf = (context: Context, at: number): string => {
   return context.offsetMs === null ? 'fixed' : 'coordinated';
 };
 
-/** Status messages to all subscribers. For a shared intersection its witnesses send them. */
+/**
+ * Builds the status messages for all subscribers. Returns none for a shared intersection, whose
+ * witnesses report its status.
+ */
 const reportsOf = (context: Context, at: number, said: Partial<StatusMessage>): Emitted[] => {
   const { intersection, subscribers } = context;
-  // Without this, each commit would ask for the mode, which takes longer than the rest.
+  // Return early without subscribers: computing the control mode would dominate the cost of every
+  // commit.
   if (subscribers.length === 0) return [];
   if (!intersection || isShared(intersection)) return [];
   const mode = modeOf(context, at);
@@ -227,21 +235,29 @@ const reportsOf = (context: Context, at: number, said: Partial<StatusMessage>): 
   });
 };
 
-/** What is reported about a green: its stage, plan and call. */
+/** Returns the status fields of a green: its stage, plan and call. */
 const greenFields = ({ stage, plan, call }: Green) => ({
   stage: stage.id,
   ...(plan !== undefined && { plan }),
   ...(call !== undefined && { call }),
 });
 
+/**
+ * State machine that controls the signals of one intersection.
+ *
+ * It runs the stages under fixed-time, coordinated, actuated or adaptive control, and serves
+ * preemptions, transit priority and operator orders. It emits timed lamp sequences as `lamps.show`
+ * and reports the start of each green as `phases.changed`. Its input is the node id, the timing,
+ * the intersection and an optional initial plan.
+ */
 export const phasesMachine = setup({
   types: {} as { input: PhasesInput; context: Context; events: Events; emitted: Emitted },
   guards: {
     hasNoIntersection: ({ context: { intersection } }) => intersection === null,
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     /**
-     * Flashing amber is not part of a sequence. It ends, through steady red, when the next sequence
-     * is accepted.
+     * Flashing amber counts as all-red here, because it is not part of a sequence. It changes to
+     * steady red when the lamp driver accepts the next sequence.
      */
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
@@ -279,7 +295,7 @@ export const phasesMachine = setup({
       return !isServedBy(next.stage, preemption) && isReplaceable(context, event.at);
     },
     hasPriority: ({ context }) => context.priority !== null,
-    /** Preemptions and transit vehicles go before sensor control. */
+    /** True if sensor control applies. Preemption and transit priority take precedence over it. */
     isSensing: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
       const situation = controllerStateOf({ ...context, expected: event }, event.at);
@@ -307,7 +323,10 @@ export const phasesMachine = setup({
       assertEvent(event, 'orders.changed');
       return { orders: event.orders };
     }),
-    /** The driver ends every green first. Calls are not served: people may be in the junction. */
+    /**
+     * Commands flashing or dark lamps. The lamp driver ends all greens first. Calls are not served,
+     * because crews may be working in the intersection.
+     */
     flashLamps: enqueueActions(({ context, event, enqueue }) => {
       const lamps = orderedLamps(context.orders);
       if (!lamps) return;
@@ -316,7 +335,7 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'lamps.show', notAfterMs: flash.untilMs, timelines: {}, flash });
       enqueue.emit({ type: 'clock.wake', id: 'phases:flash', atMs: event.at + FLASH_AGAIN_MS });
     }),
-    /** Stores a call, and asks for the alarm at which calls are chosen. */
+    /** Updates the list of calls and schedules the timer that selects the calls to serve. */
     takeCall: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, calls } = context;
       if (!intersection || isShared(intersection)) return;
@@ -335,15 +354,16 @@ export const phasesMachine = setup({
       enqueue.assign({ walks: [...walks, event.group].sort() });
     }),
     /**
-     * Drops the calls that have run out, chooses which to serve, and wakes for the next that begins
-     * or runs out.
+     * Removes expired calls, selects the calls to serve, and schedules a timer for the next call
+     * that starts or expires.
      */
     chooseCalls: enqueueActions(({ context, event, enqueue }) => {
       const over = runOutAt(context.calls, event.at);
       const calls = context.calls.filter((call) => !over.includes(call));
       enqueue.assign({ calls, ...callsToServe(calls, context.now, event.at) });
       for (const { id, kind } of over) {
-        // The caller may have forgotten it, and the replicated state must not keep it for ever.
+        // Clear the expired preemption from the replicated state, because the caller may never
+        // cancel it.
         if (kind !== 'district') continue;
         const command = { kind: 'preempt.clear' as const, id };
         enqueue.emit({ type: 'replica.request', owner: 'phases', ticket: 1, command });
@@ -371,7 +391,10 @@ export const phasesMachine = setup({
       const said = { moment: 'taken' as const, ...words };
       for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
     }),
-    /** A green that the driver lit late counts from when it was lit. */
+    /**
+     * Stores the reported signal states. If the lamp driver started the green late, the green is
+     * timed from its actual start.
+     */
     takeShown: assign(({ context, event }) => {
       assertEvent(event, 'lamps.shown');
       const { now, next } = context;
@@ -385,12 +408,13 @@ export const phasesMachine = setup({
       id: 'phases:start',
       atMs: event.at + context.timing.retryMs,
     })),
-    /** Sends red, followed by the first stage. */
+    /** Sends a sequence of all-red followed by the first stage. */
     sendFirstStage: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing } = context;
       const situation = controllerStateOf(context, event.at);
       if (!intersection || !situation) return;
-      // This red clears whatever was lit before. The driver checks that for itself.
+      // The start-up red must clear traffic from any earlier green. The lamp driver verifies this
+      // independently.
       const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + LATE_MS;
       const fromMs = event.at + redMs;
       const next = firstGreen(situation, fromMs);
@@ -398,7 +422,10 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'lamps.show', ...sequenceOf(intersection, { now: null, next }) });
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: fromMs });
     }),
-    /** Decides what follows, and sends it while the present stage is still green. */
+    /**
+     * Decides the next stage and sends it to the lamp driver while the current stage is still
+     * green.
+     */
     sendNextStage: enqueueActions(({ context, event, enqueue }) => {
       const situation = controllerStateOf(context, event.at);
       if (!situation?.now) return;
@@ -411,8 +438,9 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: now.untilMs });
     }),
     /**
-     * Puts off the end of a green for a preemption; by its minimum if it is not lit yet. A node that
-     * stood still may be woken for this first, and only then for the end of the call.
+     * Extends the green for a preemption, by at least its minimum green if it is not lit yet.
+     * Checks that the call is still active, because after a stall this timer may fire before the
+     * call's expiry timer.
      */
     holdGreen: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing, preemption: call } = context;
@@ -428,7 +456,10 @@ export const phasesMachine = setup({
       const atMs = untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
-    /** Without a program of its own, the intersection has nothing to fall back on. */
+    /**
+     * Checks the predictions of the adaptive planner. Skipped if the intersection has no program of
+     * its own to fall back on.
+     */
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, now, expected, walks } = context;
       const situation = controllerStateOf(context, event.at);
@@ -443,7 +474,7 @@ export const phasesMachine = setup({
       const forS = (doubtUntilMs - event.at) / 1000;
       enqueue.emit({ type: 'phases.doubted', forS });
     }),
-    /** Puts off the end of a green, or sends the next stage, as the sensors suggest. */
+    /** Extends the green or sends the next stage, as decided by sensor control. */
     adaptGreen: enqueueActions(({ context, event, enqueue }) => {
       const { timing } = context;
       const situation = controllerStateOf(context, event.at);
@@ -461,12 +492,13 @@ export const phasesMachine = setup({
       const atMs = next ? now.untilMs : now.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id, atMs });
     }),
-    /** Puts off the next green if a vehicle is still inside the intersection. */
+    /** Delays the next green while a vehicle is still inside the intersection. */
     delayGreen: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'arrivals.expected');
       const { intersection, now, next } = context;
       if (!intersection || !now || !next) return;
-      // A program that is run to the second has the clearances of its engineers.
+      // A program that runs exactly as timed keeps the clearance times that its engineers
+      // specified.
       if (next.step !== undefined && next.call === undefined) return;
       const waited = delayForInside(context, event, event.at);
       if (!waited) return;
@@ -477,14 +509,16 @@ export const phasesMachine = setup({
         notAfterMs: next.fromMs,
       });
     }),
-    /** Reports a green that was lit before the call for it came. */
+    /**
+     * Notifies subscribers that a call is served by a green that started before the call arrived.
+     */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
       const { now, preemption: call } = context;
       if (!now || !call || now.call === call.id) return;
       const said = { moment: 'lit' as const, ...greenFields({ ...now, call: call.id }) };
       for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
     }),
-    /** Makes the present green longer or shorter for a transit vehicle, once. */
+    /** Extends or shortens the current green once for a transit call. */
     applyPriority: enqueueActions(({ context, event, enqueue }) => {
       const { now, priority: call, timing } = context;
       const situation = controllerStateOf(context, event.at);
@@ -507,8 +541,8 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
     /**
-     * Replaces the stage to which the lamps are changing, if a preemption needs another and there
-     * is still time.
+     * Replaces the target stage of a stage change in progress, if a preemption needs a different
+     * stage and there is still time.
      */
     redirectChange: enqueueActions(({ context, event, enqueue }) => {
       const { next: sent, preemption: call } = context;
@@ -602,7 +636,7 @@ export const phasesMachine = setup({
     'node.stopping': { target: '.stopped', actions: 'leaveLamps' },
   },
   states: {
-    /** No lamp driver is connected, so this node lights nothing. */
+    /** No lamp driver is connected, so this node controls no lamps. */
     dark: {
       on: {
         'lamps.ready': [
@@ -610,27 +644,30 @@ export const phasesMachine = setup({
           { guard: 'isShared', target: 'awaitingRightOfWay' },
           { target: 'startUp' },
         ],
-        // The driver rejected the node, for example because of its description: there is no driver
-        // to start again with.
+        // The lamp driver rejected the node, for example because of a description mismatch. There
+        // is no driver connection to restart with.
         'lamps.refused': {},
         'orders.changed': { actions: ['takeOrders', 'takeCall'] },
       },
     },
     /**
-     * The groups of a shared intersection are green only inside a right of way, which `holder.ts`
-     * turns into sequences.
+     * At a shared intersection, signal groups are green only during a right of way, which
+     * `holder.ts` converts into sequences.
      */
     awaitingRightOfWay: { on: { 'lamps.refused': {}, 'orders.changed': {} } },
     startUp: {
       initial: 'waiting',
       on: { 'orders.changed': { actions: ['takeOrders', 'takeCall'] } },
       states: {
-        /** A driver that rejects a sequence is not asked again at once. */
+        /** Waits for `retryMs`, so that a rejected sequence is not retried immediately. */
         waiting: {
           entry: 'wakeToStart',
           on: { 'clock.due': { guard: 'isStart', target: 'clearing' } },
         },
-        /** Somebody may still be moving on a green of an earlier sequence. */
+        /**
+         * Waits for all-red, because traffic may still be moving on a green from an earlier
+         * sequence.
+         */
         clearing: {
           always: [
             { guard: 'hasOrderedLamps', target: '#phases.ordered' },
@@ -639,7 +676,7 @@ export const phasesMachine = setup({
         },
       },
     },
-    /** People ordered flashing or dark lamps. */
+    /** An operator has ordered flashing or dark lamps. */
     ordered: {
       entry: 'flashLamps',
       on: {
@@ -680,7 +717,7 @@ export const phasesMachine = setup({
             ],
           },
         },
-        /** Actuated or adaptive control: at each step of the sensors the green goes on or ends. */
+        /** Actuated or adaptive control: each sensor step either extends or ends the green. */
         sensing: {
           entry: ['checkForecast', 'adaptGreen'],
           always: [
@@ -695,11 +732,11 @@ export const phasesMachine = setup({
               { target: 'undecided', actions: 'takeExpected' },
             ],
             'arrivals.lost': { target: 'undecided', actions: 'takeExpected' },
-            // No sensor has reported in time.
+            // The decision timer fires only if no sensor readings arrived in time.
             'clock.due': { guard: 'isDecision', target: 'decided' },
           },
         },
-        /** Sensor control has chosen the next stage, and it was sent. */
+        /** Sensor control has chosen the next stage and sent it to the lamp driver. */
         switching: {
           always: [
             { guard: 'canStillHold', target: 'held' },
@@ -707,7 +744,7 @@ export const phasesMachine = setup({
           ],
           on: { 'clock.due': { guard: 'isChange', target: '#phases.amber' } },
         },
-        /** Preempted: the present green was called for. */
+        /** The current green is held for a preemption. */
         held: {
           entry: ['reportHeld', 'holdGreen'],
           always: { guard: 'isCalledElsewhere', target: 'decided' },

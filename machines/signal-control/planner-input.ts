@@ -1,7 +1,7 @@
 /**
- * The input of the adaptive planner: the stages of an intersection as numbers, and all expected
- * vehicles, lane by lane. It uses flat arrays, because the planner reads them hundreds of times a
- * second.
+ * Builds the input of the adaptive planner: a numeric table of the intersection's stages, and the
+ * expected vehicles per lane. The data is stored in flat arrays, because the planner reads it
+ * hundreds of times per second.
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
@@ -10,46 +10,55 @@ import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { changeMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 
-/** What a plan is based on. */
+/** The traffic situation from which a plan is computed. */
 export interface TrafficView {
   readonly intersection: Intersection;
-  /** The present green, which has had its minimum. */
+  /** The current stage, which has completed its minimum green. */
   readonly stage: Stage;
   readonly expected: TrafficEstimate;
-  /** Pedestrians who wait for groups that are served on call. */
+  /** On-call signal groups with a pedestrian call. */
   readonly walks: readonly string[];
 }
 /**
- * How much more a vehicle counts for each second that it has waited. Less lets somebody wait for
- * long where everything is full, and costs time there: with 0.02 pasubio had a mean delay of 85 s
- * instead of 72.
+ * Additional weight of a vehicle for each second that it has waited. A lower value causes long
+ * waits and higher delay in saturated traffic: with 0.02, the mean delay in SUMO's pasubio scenario
+ * was 85 s instead of 72 s.
  */
 const WAIT_WEIGHT = 0.05;
 
-/** Not served, served by a permissive green, served by a protected green. */
+/** Service levels of a signal group in a stage: not served, permissive green, protected green. */
 export const NONE = 0;
 export const YIELDING = 1;
 export const PROTECTED = 2;
 
 /**
- * The stages of an intersection as numbers: which groups each serves, and how long changes take.
+ * Numeric table of an intersection's stages: the signal groups that each stage serves, and the
+ * duration of each stage change.
  */
 export interface StageTable {
   readonly stages: readonly Stage[];
   readonly groups: ReadonlyMap<string, number>;
-  /** By stage and group: `NONE`, `YIELDING` or `PROTECTED`. */
+  /**
+   * Service level, indexed by stage and signal group: `NOT_SERVED`, `PERMISSIVE` or `PROTECTED`.
+   */
   readonly serves: readonly Uint8Array[];
   readonly changeS: readonly (readonly number[])[];
-  /** Whether a change interrupts the protected greens that become permissive in it. */
+  /**
+   * True if a stage change interrupts protected greens that become permissive. Indexed by source
+   * and target stage.
+   */
   readonly cuts: readonly (readonly boolean[])[];
   readonly minGreenS: readonly number[];
-  /** The stages worth choosing: no other serves the same groups and more, as soon. */
+  /**
+   * Indices of the non-dominated stages. A stage is dominated if another stage serves at least the
+   * same signal groups without a longer minimum green or stage change.
+   */
   readonly choices: readonly number[];
 }
 
 const known = new WeakMap<Intersection, StageTable>();
 
-/** Computed once for each description. */
+/** Returns the stage table of an intersection. The result is cached per intersection. */
 export const stageTableOf = (intersection: Intersection): StageTable => {
   const { stages, adaptiveStages = [] } = intersection;
   const found =
@@ -58,7 +67,9 @@ export const stageTableOf = (intersection: Intersection): StageTable => {
   return found;
 };
 
-/** The same with a stage that is not in the description: one that was made up for a call. */
+/**
+ * Builds a stage table for the given stages, which may include an ad hoc stage created for a call.
+ */
 export const buildStageTable = (
   intersection: Intersection,
   stages: readonly Stage[],
@@ -89,14 +100,17 @@ export const buildStageTable = (
   };
 };
 
-/** The longest change that can follow a stage. */
+/** Returns the duration of the longest stage change that can follow a stage. */
 const longestChangeMs = ({ groups }: Intersection, stage: Stage): number => {
   const lit = new Set(litBy(stage));
   const ending = groups.filter(({ id }) => lit.has(id));
   return Math.max(0, ...ending.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 };
 
-/** The stages that no other replaces. Of two alike the first is kept. */
+/**
+ * Returns the indices of the stages that no other stage dominates. Of two equivalent stages, the
+ * first is kept.
+ */
 const choicesAmong = (
   serves: readonly Uint8Array[],
   times: readonly (readonly number[])[],
@@ -114,7 +128,10 @@ const choicesAmong = (
   );
 };
 
-/** What each stage serves, without groups whose vehicles are stuck or barred. */
+/**
+ * Returns the service levels of each stage, excluding signal groups whose vehicles do not move at
+ * green (`stuck`) or at permissive green (`barred`).
+ */
 const reliable = (
   { serves, groups }: StageTable,
   { stuck, barred }: TrafficEstimate,
@@ -135,8 +152,8 @@ const reliable = (
 };
 
 /**
- * What each stage serves. After the columns of the groups there is one for each set of groups of
- * which any will do.
+ * Returns the service levels of each stage, with one column per signal group followed by one column
+ * per set of alternative groups.
  */
 const servesOf = (crossroads: StageTable, expected: TrafficEstimate, sets: readonly number[][]) => {
   const rows = reliable(crossroads, expected);
@@ -151,7 +168,7 @@ const servesOf = (crossroads: StageTable, expected: TrafficEstimate, sets: reado
   });
 };
 
-/** All expected vehicles, lane by lane, from the stop line upstream. */
+/** All expected vehicles by lane, ordered from the stop line upstream. */
 class Queues {
   readonly lanes: number;
   readonly starts: Int32Array;
@@ -159,7 +176,10 @@ class Queues {
   readonly weight: Float64Array;
   readonly group: Int32Array;
   readonly headwayS: Float64Array;
-  /** Sets of groups of which any will do. Their columns come after those of the groups. */
+  /**
+   * Sets of alternative signal groups, any one of which serves a vehicle. Their columns follow the
+   * columns of the single groups.
+   */
   readonly sets: number[][] = [];
 
   constructor({ groups }: StageTable, { intersection, expected, walks }: TrafficView) {
@@ -202,13 +222,13 @@ class Queues {
   }
 }
 
-/** What all plans of one input share. */
+/** The data shared by all candidate plans in one planner run. */
 export interface QueueSnapshot extends Pick<StageTable, 'cuts'> {
   readonly queues: Queues;
   readonly serves: readonly Uint8Array[];
 }
 
-/** Builds the arrays for one input. */
+/** Builds the queue arrays for one planner run. */
 export const takeSnapshot = (crossroads: StageTable, view: TrafficView): QueueSnapshot => {
   const queues = new Queues(crossroads, view);
   const serves = servesOf(crossroads, view.expected, queues.sets);

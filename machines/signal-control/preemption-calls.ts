@@ -1,12 +1,12 @@
 /**
- * The calls for green at an intersection that one node serves. Pure helper functions for
- * `phases.ts`.
+ * Maintains the calls for green at an intersection that a single node controls. Pure helper
+ * functions for `phases.ts`.
  *
- * Preemptions of the district come from the log (`standing-calls.ts` says how they are timed).
- * Inputs of the cabinet (rail, fire) go before all of them, and stand as long as the cabinet
- * reports them, with or without a cluster. They stand at the driver and not at the node: the driver
- * reports them again when a node connects, so an input outlives its node. A transit vehicle's call
- * changes a green once, and preempts nothing.
+ * District preemptions come from the log (see `active-calls.ts` for their timing). Cabinet inputs
+ * (rail, fire) take precedence over them and stay active as long as the cabinet reports them, with
+ * or without a cluster. The lamp driver holds the state of these inputs and reports it again
+ * whenever a node connects, so an input survives a node restart. A transit call adjusts a green
+ * once and does not preempt.
  */
 
 import type { FactAs } from '../../protocol/cluster/event.ts';
@@ -14,15 +14,18 @@ import type { Command, Preemption } from '../../protocol/cluster/log-commands.ts
 import type { Intersection } from '../../protocol/district/district.ts';
 import { firstStanding, type StandingCall, spanOf } from '../intersection-model/standing-calls.ts';
 
-/** Calls kept. Beyond that the oldest is dropped. */
+/** Maximum number of district and transit calls. Beyond this limit, the oldest call is dropped. */
 const CALLS_MAX = 64;
 
 export interface Call extends StandingCall {
-  /** `manual`: people ordered a stage, which stands behind every preemption. */
+  /**
+   * Source of the call. `manual` is a stage ordered by an operator, which has lower priority than
+   * any preemption.
+   */
   readonly kind: 'local' | 'district' | 'transit' | 'manual';
-  /** The stage that was ordered. */
+  /** Id of the ordered stage, for a `manual` call. */
   readonly stage?: string;
-  /** Which green (by its start) was already changed for this transit vehicle. */
+  /** Start time of the green that has already been adjusted for this transit call, or null. */
   readonly spentMs: number | null;
 }
 
@@ -30,7 +33,7 @@ export type CallEvent = FactAs<
   'lamps.input' | 'lamps.lost' | 'replica.committed' | 'replica.restored' | 'orders.changed'
 >;
 
-/** The calls after an event; the same array when the event changed nothing. */
+/** Applies an event to the calls. Returns the same array if the event changes nothing. */
 export const callsAfter = (
   calls: readonly Call[],
   event: CallEvent,
@@ -102,7 +105,10 @@ const afterCommand = (calls: readonly Call[], command: Command, here: Here): rea
   }
 };
 
-/** An ordered stage replaces the former one. `orders.ts` knows when it ends. */
+/**
+ * Replaces the call for the previously ordered stage with a call for the new one. `orders.ts`
+ * handles the expiry of the order.
+ */
 const afterOrders = (
   calls: readonly Call[],
   { orders, at }: FactAs<'orders.changed'>,
@@ -130,8 +136,9 @@ const districtCall = (preemption: Preemption, at: number): Call => {
 };
 
 /**
- * A snapshot lists the standing calls. Known ones keep their times. A call that this node has
- * already seen end may come back; the node clears it again.
+ * Replaces the district calls with the preemptions in a snapshot. Known calls keep their times. The
+ * snapshot may restore a call that has already expired on this node, and the node then clears that
+ * call again.
  */
 const afterSnapshot = (
   calls: readonly Call[],
@@ -148,21 +155,24 @@ const afterSnapshot = (
   ]);
 };
 
-/** In the order of service, at most `CALLS_MAX` besides the cabinet's own and an ordered stage. */
+/**
+ * Sorts calls into service order and keeps at most `CALLS_MAX`, not counting cabinet inputs and an
+ * ordered stage.
+ */
 const inServiceOrder = (calls: readonly Call[]): Call[] => {
   const of = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);
   const others = calls.filter(({ kind }) => kind === 'district' || kind === 'transit');
   return [...of('local'), ...others.slice(-CALLS_MAX), ...of('manual')];
 };
 
-/** The preemption that has to be served. */
+/** Returns the active preemption with the highest priority. */
 export const standingPreemption = (calls: readonly Call[], at: number): Call | undefined =>
   firstStanding(
     calls.filter(({ kind }) => kind !== 'transit'),
     at,
   );
 
-/** The transit vehicle that has priority. */
+/** Returns the first active transit priority call. */
 export const standingPriority = (calls: readonly Call[], at: number): Call | undefined =>
   firstStanding(
     calls.filter(({ kind }) => kind === 'transit'),

@@ -1,31 +1,31 @@
 /**
- * Simulates how queues leave an intersection under one stage after another, lane by lane: first
- * come, first served, at the headway of the lane, and no vehicle before it can reach the stop line.
- * Pure helper class for `adaptive-planner.ts`.
+ * Simulates queue discharge lane by lane over a sequence of stages. Vehicles depart in FIFO order
+ * at the lane's saturation headway, and no vehicle departs before it can reach the stop line. Pure
+ * helper class for `adaptive-planner.ts`.
  */
 import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
 import { NONE, PROTECTED, type QueueSnapshot, YIELDING } from './planner-input.ts';
 
-/** From one vehicle to the next at a permissive green. In seconds. */
+/** Discharge headway during a permissive green, in seconds. */
 const YIELDING_HEADWAY_S = 2.5;
-/** How much of the amber is still used. In seconds. */
+/** Part of the amber interval in which vehicles still cross the stop line, in seconds. */
 const AMBER_USED_S = 1;
-/** A gap that ends a queue. In seconds. */
+/** Gap between vehicles that marks the end of a queue, in seconds. */
 const GAP_S = 3;
-/** How much longer a vehicle waits that is still there at the end of a plan. In seconds. */
+/** Additional wait assumed for a vehicle that is still queued at the end of a plan, in seconds. */
 const LEFT_OVER_S = 30;
-/** How far ahead a queue is followed at most when its stage is completed. In seconds. */
+/** Maximum time for which a rollout lets one stage discharge its queues, in seconds. */
 const CLEAR_S_MAX = 40;
 
-/** The state of one simulated discharge. */
+/** The state of one queue discharge simulation. */
 export class Discharge {
   readonly #board: QueueSnapshot;
-  /** The first vehicle in each lane, and when the one before it left. */
+  /** Per lane, the index of the first queued vehicle and the time of the last departure. */
   readonly #first: Int32Array;
   readonly #left: Float64Array;
-  /** The delay of all vehicles that have left, in weighted vehicle-seconds. */
+  /** Total delay of all departed vehicles, in weighted vehicle-seconds. */
   lost = 0;
-  /** When the last stage of its plan ends. In seconds. */
+  /** End time of the last stage of the simulated plan, in seconds from now. */
   busyS = 0;
 
   constructor(board: QueueSnapshot, from?: Discharge) {
@@ -36,14 +36,14 @@ export class Discharge {
     if (from) this.lost = from.lost;
   }
 
-  /** A copy that goes on independently. */
+  /** Returns an independent copy of the simulation. */
   fork(): Discharge {
     return new Discharge(this.#board, this);
   }
 
   /**
-   * Simulates a green of `stage` that begins at `fromS`. Groups that the stage before it, `kept`,
-   * served too have been green since `keptS`.
+   * Simulates a green of `stage` that starts at `fromS`. Signal groups that continue from
+   * `previousStage` are treated as green from `previousEndS`.
    */
   green(stage: number, span: { fromS: number; untilS: number; kept: number; keptS: number }): void {
     const { fromS, untilS, kept, keptS } = span;
@@ -78,8 +78,8 @@ export class Discharge {
   }
 
   /**
-   * When a green of `stage` from `fromS` on would have cleared its queues, and how many vehicles
-   * would leave.
+   * Returns the time at which a green of `stage` starting at `fromS` would clear its queues, and
+   * the weighted number of vehicles that it would discharge.
    */
   clearing(stage: number, fromS: number): { untilS: number; count: number } {
     const { queues, serves } = this.#board;
@@ -120,7 +120,7 @@ export class Discharge {
     return { untilS, count };
   }
 
-  /** How many vehicles have not left. */
+  /** Number of vehicles that have not departed. */
   get waiting(): number {
     const { lanes, starts } = this.#board.queues;
     let count = 0;
@@ -130,7 +130,7 @@ export class Discharge {
     return count;
   }
 
-  /** The delay of all vehicles, including those that have not left by `horizonS` and go on waiting. */
+  /** Returns the total delay of all vehicles, including those still queued at `horizonS`. */
   costAt(horizonS: number): number {
     const { lanes, starts, etaS, weight } = this.#board.queues;
     let cost = this.lost;

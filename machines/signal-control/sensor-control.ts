@@ -1,19 +1,20 @@
 /**
- * Controls the greens of one intersection by its sensors: whether a green goes on or ends, which
- * stage follows, and whether a green must wait until the intersection is clear. Pure helper
+ * Sensor-based control of one intersection. Decides whether a green is extended or ends, which
+ * stage follows, and whether the next green must wait for the intersection to clear. Pure helper
  * functions for `phases.ts`.
  *
- * At each step it uses the best control that the description allows and for which enough is known:
- * adaptive by sensors; else coordinated by plan and cluster time; else actuated by sensors; else
- * fixed times. *Not taken:* a mode that an operator sets in the log, which would outlive the
- * sensors on which it rests.
+ * Each step uses the best control mode that the intersection's configuration allows and the
+ * available data supports, in this order: adaptive (needs sensors), coordinated (needs a plan and
+ * cluster time), actuated (needs sensors), fixed-time. Rejected alternative: a mode that an
+ * operator sets in the log, which would stay in effect after the sensors it depends on have failed.
  *
- * Adaptive control ignores the district's plan wherever sensors report. Following the plan while
- * nobody is in sight made delays longer: whoever comes next finds a change that has just begun.
+ * Adaptive control ignores the district's plan as long as sensors report. Following the plan while
+ * no vehicle was detected increased delay, because the next vehicle would arrive just after a stage
+ * change had started.
  *
- * Whatever the sensors suggest, a green lasts its minimum, and a change has its amber and
- * clearance. What was sent to the lamps ends by itself a few seconds ahead, and is extended again
- * and again, so that a dead node or dead sensors leave nothing green for long.
+ * Minimum green, amber and red clearance always apply, regardless of the sensors. Each sequence
+ * ends a few seconds ahead and is extended repeatedly, so a node or sensor failure cannot leave a
+ * signal green for long.
  */
 import type { Control, Intersection } from '../../protocol/district/district.ts';
 import {
@@ -28,25 +29,34 @@ import { planNextStage } from './adaptive-planner.ts';
 import { type ControllerState, findPlan, LATE_MS, plannedMinGreenMs } from './splits.ts';
 import { AT_ONCE_MS, redAmberMs, withoutUncalled } from './stage-choice.ts';
 
-/** By how many leads the end of a green is put off that goes on. */
+/** Length of each green extension, in multiples of `sequenceLeadMs`. */
 const HOLD_LEADS = 5;
-/** How long before its end, in leads, a green is put off. */
+/** A green is extended once its remaining time drops to this multiple of `sequenceLeadMs`. */
 const HOLD_WITHIN_LEADS = 3;
-/** How late timers may be without shortening a minimum green. */
+/** Timer delay that is tolerated without shortening a minimum green. */
 export const SLACK_MS = 20;
 /**
- * How long a green waits at most for a vehicle inside the intersection. The alternative, a red
- * clearance for the slowest vehicle at every change, would cost time at each one.
+ * Maximum time for which a green waits for a vehicle inside the intersection. The alternative, a
+ * red clearance sized for the slowest vehicle, would lose time at every stage change.
  */
 const INSIDE_MS_MAX = 6000;
-/** The same with the lateness of timers. */
+/**
+ * Maximum delay of a green for a vehicle inside the intersection, including the allowance for late
+ * timers.
+ */
 export const GREEN_DELAY_MS_MAX = INSIDE_MS_MAX + LATE_MS;
-/** A delay must reach the lamps this long before the green begins. */
+/**
+ * A sequence that delays a green must reach the lamp driver at least this long before the green
+ * starts.
+ */
 const IN_TIME_MS = 100;
 
 const ceilingOf = ({ control = 'adaptive' }: Intersection): Control => control;
 
-/** The kind of sensor control to use now; null when a better control is available, or none. */
+/**
+ * Returns the sensor control mode to use now, or null if sensor control is unavailable or
+ * coordination takes precedence.
+ */
 export const sensorControl = (situation: ControllerState): 'adaptive' | 'actuated' | null => {
   const { expected, intersection, offsetMs, own } = situation;
   const ceiling = ceilingOf(intersection);
@@ -56,15 +66,21 @@ export const sensorControl = (situation: ControllerState): 'adaptive' | 'actuate
   return ceiling === 'coordinated' && isCoordinated ? null : 'actuated';
 };
 
-/** What becomes of the present green. The lamps must receive it before `beforeMs`. */
+/**
+ * The decision of sensor control about the current green. The lamp driver must receive it before
+ * `beforeMs`.
+ */
 export interface SensorDecision {
   readonly now: Green;
-  /** What follows; null when the green goes on. */
+  /** The next green, or null if the current green is extended. */
   readonly next: Green | null;
   readonly beforeMs: number;
 }
 
-/** What the sensors suggest for the present green; null when nothing has to be sent yet. */
+/**
+ * Decides whether to extend or end the current green. Returns null if no new sequence is needed
+ * yet.
+ */
 export const adaptGreen = (
   situation: ControllerState,
   at: number,
@@ -107,8 +123,9 @@ const chosen = (
 };
 
 /**
- * The next green, put off to the next step of the sensors because a vehicle is still inside. Null
- * when it need not wait, can no longer be put off, or has waited long enough.
+ * Delays the next green to the next sensor step because a vehicle is still inside the intersection.
+ * Returns null if no delay is needed, if it is too late to delay the green, or if the maximum delay
+ * has been reached.
  */
 export const delayForInside = (
   {

@@ -1,11 +1,11 @@
 /**
- * The splits of a plan at one intersection: how long each green is planned, how far it may differ,
- * and how long it has to be for the intersection to come into step with the cluster's time. Pure
- * helper functions for `phases.ts`.
+ * Computes the splits of a plan at one intersection: the planned duration of each green, its
+ * bounds, and the duration that synchronises the intersection with cluster time. Pure helper
+ * functions for `phases.ts`.
  *
- * Coming into step stretches no green beyond the maximum of its groups. What the plan itself asks
- * for is granted, and `LATE_MS` more: without that, a node that is a moment early could come into
- * step only by being early for a whole cycle.
+ * Synchronisation never extends a green beyond the maximum green of its signal groups. However, the
+ * planned duration plus `TIMER_MARGIN_MS` is always allowed. Without that margin, a node that is
+ * slightly early could only synchronise by shifting a whole cycle.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -18,64 +18,70 @@ import {
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
 
-/** By which factor a green may be longer than planned while coming into step. */
+/** Maximum ratio of actual to planned green time during synchronisation. */
 const STRETCH = 1.5;
-/** Green planned beyond the minimum, because a late timer shortens what is shown. */
+/** Margin added to every minimum green, because a late timer shortens the displayed green. */
 export const LATE_MS = 200;
 
-/** A part of the cycle in which no lamp changes. */
+/** An interval of the cycle in which no signal changes. */
 export interface Step {
   readonly stage: Stage;
-  /** Within the cycle. */
+  /** Start and end of the step, relative to the start of the cycle. */
   readonly fromMs: number;
   readonly untilMs: number;
-  /** From the end of the step before to the start of this one. */
+  /** Time from the end of the previous step to the start of this step. */
   readonly changeMs: number;
-  /** What the lamps show meanwhile; undefined if they change as between any two stages. */
+  /**
+   * Signal timelines between the previous step and this step, or undefined for a standard stage
+   * change.
+   */
   readonly change?: NonNullable<Green['change']>;
-  /** How long its greens must go on after it to reach their minimum. */
+  /** Time for which the step's greens must continue after it to reach their minimum green. */
   readonly owedMs: number;
 }
 
 export interface OwnProgram {
   readonly cycleMs: number;
-  /** When a cycle starts, in the cluster's time. */
+  /** Start of the cycle, in cluster time. */
   readonly offsetMs: number;
   readonly steps: readonly Step[];
 }
 
-/** What a decision about greens is based on. */
+/** The controller state from which stages and green times are decided. */
 export interface ControllerState {
   readonly intersection: Intersection;
   readonly plan: Plan | null;
-  /** The cluster's time minus the node's clock, once known. */
+  /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly offsetMs: number | null;
-  /** The present green, or the last one. */
+  /** The current green, or the most recent one during a stage change. */
   readonly now: Green | null;
   readonly calls: readonly Call[];
-  /** Pedestrians who wait for groups that are served on call. */
+  /** On-call signal groups with a pedestrian call. */
   readonly walks: readonly string[];
-  /** The traffic estimate; null without sensors. */
+  /** The latest traffic estimate, or null without sensors. */
   readonly expected?: TrafficEstimate | null;
-  /** The program that is run to the second, instead of a plan. */
+  /** The intersection's own program, if it is run exactly as timed instead of a plan. */
   readonly own?: OwnProgram | null;
 }
 
 export interface Split {
   readonly stage: Stage;
-  /** As in the plan, including the change; null without a plan. */
+  /** The split from the plan, including the stage change, or null without a plan. */
   readonly splitMs: number | null;
-  /** Green of the intersection's own program, if it has one and there is no plan. */
+  /**
+   * Green time from the intersection's own program. Set only if there is such a program and no
+   * plan.
+   */
   readonly greenMs?: number;
 }
 
-/** Whether this intersection follows plans of the district. */
+/** True if the intersection's control mode follows the district's plans. */
 export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'control'>): boolean =>
   control === 'adaptive' || control === 'coordinated';
 
 /**
- * The first program of an intersection under fixed control, as a plan. Null where its splits are not
- * known, or where a stage has several places in it.
+ * Converts the first program of a fixed-time intersection into a plan. Returns null if its splits
+ * are unknown or a stage occurs more than once.
  */
 export const ownPlan = ({ id, control, programs = [] }: Intersection): Plan | null => {
   const [program] = programs;
@@ -93,7 +99,7 @@ export const ownPlan = ({ id, control, programs = [] }: Intersection): Plan | nu
 export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 'intersection'>) =>
   plan?.intersections.find(({ id }) => id === intersection.id);
 
-/** The stages in order, with the plan's splits if it has any for this intersection. */
+/** Returns the stages in order, with their splits if the plan covers this intersection. */
 export const splitsOf = (situation: ControllerState): Split[] => {
   const { stages } = situation.intersection;
   const splits = (findPlan(situation)?.splits ?? []).flatMap(({ stage, splitS }) => {
@@ -103,7 +109,10 @@ export const splitsOf = (situation: ControllerState): Split[] => {
   return splits.length > 0 ? splits : unplanned(situation.intersection);
 };
 
-/** Without a plan: all stages, with the greens of the fixed program if that is to run. */
+/**
+ * Returns all stages without splits. Under fixed-time control, the green times come from the
+ * intersection's program.
+ */
 const unplanned = ({ stages, programs = [], control }: Intersection): Split[] =>
   stages.map((stage) => {
     const program = control === 'fixed' ? programs[0] : undefined;
@@ -112,18 +121,21 @@ const unplanned = ({ stages, programs = [], control }: Intersection): Split[] =>
     return { stage, splitMs: null, ...(greenMs > 0 && { greenMs }) };
   });
 
-/** The shortest green that is planned for a stage. */
+/**
+ * Returns the shortest green that the controller plans for a stage: the minimum green plus the
+ * timer margin.
+ */
 export const plannedMinGreenMs = (intersection: Intersection, stage: Stage): number =>
   minGreenMs(intersection, stage) + LATE_MS;
 
-/** How long a green may last: at least, as planned, and at most while coming into step. */
+/** The minimum, planned and maximum duration of a green during synchronisation, in milliseconds. */
 export interface GreenBounds {
   readonly least: number;
   readonly planned: number;
   readonly most: number;
 }
 
-/** The bounds of a green that is planned for `planned` milliseconds. */
+/** Returns the bounds of a green whose planned duration is `planned` milliseconds. */
 export const greenBounds = (
   intersection: Intersection,
   stage: Stage,
@@ -133,7 +145,7 @@ export const greenBounds = (
   return { least, planned, most: Math.max(planned + LATE_MS, stretched) };
 };
 
-/** By how much the greens of one cycle can be shorter in total, and by how much longer. */
+/** Returns the total time by which the greens of one cycle can be shortened and lengthened. */
 export const slackOf = (bounds: readonly GreenBounds[]) => {
   const sum = (of: (bound: GreenBounds) => number) =>
     bounds.reduce((total, bound) => total + of(bound), 0);
@@ -144,9 +156,9 @@ export const slackOf = (bounds: readonly GreenBounds[]) => {
 };
 
 /**
- * The length of a green that would be in step if it lasted `waitMs` longer than its least, or as
- * near to that as its bounds allow. Being too early is the same place in the cycle as being too late
- * by the rest of it: greens become longer or shorter, whichever takes fewer cycles.
+ * Returns the green duration that restores synchronisation (`waitMs` above the minimum), or the
+ * nearest bound. Running early is equivalent to running late by the rest of the cycle, so greens
+ * are lengthened or shortened, whichever synchronises in fewer cycles.
  */
 export const lengthInStepMs = (
   { least, planned, most }: GreenBounds,
@@ -158,7 +170,9 @@ export const lengthInStepMs = (
   return (cycleMs - earlyMs) * stretchMs <= earlyMs * spareMs ? least : most;
 };
 
-/** The bounds of a green under a plan, and the time of the change after it. */
+/**
+ * Returns the bounds of a green under a plan, and the duration of the stage change that follows it.
+ */
 export const splitBounds = (
   intersection: Intersection,
   splits: readonly Split[],
@@ -172,12 +186,13 @@ export const splitBounds = (
   return { ...greenBounds(intersection, stage, { least, planned }), changesMs };
 };
 
-/** The slack of one cycle of a plan. */
+/** Returns the total time by which one cycle of a plan can be shortened and lengthened. */
 export const cycleSlack = (intersection: Intersection, splits: readonly Split[]) =>
   slackOf(splits.map((_, place) => splitBounds(intersection, splits, place)));
 
 /**
- * The length of a green under a plan: until its force-off, or as near to that as the bounds allow.
+ * Returns the duration that ends a green at its force-off point in the plan, or as close to that
+ * point as its bounds allow.
  */
 export const greenInStepMs = (
   situation: ControllerState,

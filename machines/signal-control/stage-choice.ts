@@ -1,10 +1,10 @@
 /**
- * Chooses the next stage of one intersection, and when greens end: by plan and cluster time,
- * freely, or for a call. Pure helper functions for `phases.ts`, which sends the result to the
- * lamps.
+ * Chooses the next stage of an intersection and the end time of each green, under coordination, in
+ * free operation or for a call. Pure helper functions for `phases.ts`, which sends the result to
+ * the lamp driver.
  *
- * Whatever is chosen, a green lasts its minimum, and a change has the amber and the red clearance
- * of the groups that end.
+ * Every green lasts at least its minimum green, and every stage change includes the amber and red
+ * clearance of the terminating signal groups.
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
@@ -30,24 +30,27 @@ import {
   splitsOf,
 } from './splits.ts';
 
-/** Green of a stage without a plan. */
+/** Default green time of a stage when there is no plan. */
 const GREEN_DEFAULT_MS = 20_000;
-/** A change of what is lit now must reach the driver this long before. */
+/**
+ * A command that changes the current signal states must reach the lamp driver this long before the
+ * change.
+ */
 export const AT_ONCE_MS = 200;
-/** By how much a transit vehicle may lengthen a green. */
+/** Maximum green extension for a transit vehicle. */
 export const EXTENSION_MS = 10_000;
 
-/** The stages in their order. */
+/** Returns the stages in the order in which they run. */
 export const orderOf = (situation: ControllerState): Stage[] =>
   splitsOf(situation).map(({ stage }) => stage);
 
-/** When the green of `stage` is to end, if it begins at `startMs`. */
+/** Returns the end time of a green of `stage` that starts at `startMs`. */
 export const greenUntil = (situation: ControllerState, stage: Stage, startMs: number): number => {
   const now = { stage, fromMs: startMs, untilMs: startMs };
   return followingGreen({ ...situation, now }, startMs).untilMs;
 };
 
-/** The first stage, with its green from `fromMs`. */
+/** Returns the first green after start-up, which starts at `fromMs`. */
 export const firstGreen = (situation: ControllerState, fromMs: number): Green => {
   const call = standingPreemption(situation.calls, fromMs);
   if (!call) return followingGreen({ ...situation, now: null }, fromMs);
@@ -56,7 +59,10 @@ export const firstGreen = (situation: ControllerState, fromMs: number): Green =>
   return { stage, fromMs, untilMs, call: call.id };
 };
 
-/** What follows the present green: the plan's next stage, or at once that of a preemption. */
+/**
+ * Decides what follows the current green: the next stage of the plan, or an immediate change to the
+ * stage of a preemption.
+ */
 export const decideNext = (
   situation: ControllerState,
   call: Call | null,
@@ -68,14 +74,14 @@ export const decideNext = (
   return { now, next: withPriority(situation, followingGreen({ ...situation, now }, null), at) };
 };
 
-/** Whether this is the stage that was ordered, or gives the called group a protected green. */
+/** True if the stage is the ordered stage or gives the called signal group a protected green. */
 export const isServedBy = ({ id, green }: Stage, call: Called): boolean =>
   call.stage === undefined ? green.includes(call.group) : id === call.stage;
 type Called = Pick<Call, 'group' | 'stage'>;
 
 /**
- * The stages that serve a call. For a group these are those of the description that give it a
- * protected green, and one made up for it alone.
+ * Returns the stages that serve a call. For a call on a signal group, these are the configured
+ * stages that give it a protected green, followed by an ad hoc stage with only that group.
  */
 const stagesFor = ({ stages }: Intersection, call: Called): Stage[] => {
   const serving = stages.filter((stage) => isServedBy(stage, call));
@@ -83,12 +89,15 @@ const stagesFor = ({ stages }: Intersection, call: Called): Stage[] => {
 };
 
 /**
- * The plan's stage in whose place this green stands. A stage made up for a call takes the place of
- * the one before it.
+ * Returns the id of the stage that marks this green's position in the cycle. An ad hoc stage takes
+ * the position of the stage before it.
  */
 const turnOf = ({ stage, turn: stood }: Green): string => stood ?? stage.id;
 
-/** Ends the present green as soon as its minimum is over, and gives green to the called group. */
+/**
+ * Ends the current green as soon as its minimum green has elapsed, and gives green to the called
+ * signal group.
+ */
 const preempt = (
   situation: ControllerState,
   call: Call,
@@ -107,7 +116,10 @@ const preempt = (
   return { now, next: calledGreen(situation, { stage: stage as Stage, fromMs, call }) };
 };
 
-/** Stages of the description first, the one with the shortest change before the others. */
+/**
+ * Sorts the configured stages by the duration of the stage change, shortest first. The ad hoc stage
+ * stays last.
+ */
 const byLength = ({ intersection }: ControllerState, stages: Stage[], from: Stage): Stage[] => {
   const own = stages.slice(0, -1);
   const lengths = new Map(own.map((stage) => [stage, changeMs(intersection, from, stage)]));
@@ -127,10 +139,10 @@ const calledGreen = (
 };
 
 /**
- * The green that replaces `next` while the lamps are already changing to it, or null if the change
- * must be completed first. Groups that stay green into `next` must stay green into the replacement.
- * Groups that show amber finish it, and get green again only after red. `beforeMs` is the deadline
- * for the replacement.
+ * Replaces `next` with a stage that serves the call while the change to `next` is already in
+ * progress. Returns null if the change must complete first. Signal groups that stay green into
+ * `next` must also stay green into the replacement. Groups that show amber complete it and return
+ * to green only after red. `beforeMs` is the deadline for the replacement.
  */
 export const redirectChange = (
   situation: ControllerState,
@@ -161,7 +173,7 @@ export const redirectChange = (
   return { now: { ...now, ended }, next: instead, beforeMs };
 };
 
-/** Red with amber before the green of a stage. */
+/** Returns the duration of the red-amber interval before the green of a stage. */
 export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
   const lit = new Set(litBy(stage));
   const starting = groups.filter(({ id }) => lit.has(id));
@@ -169,9 +181,9 @@ export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
 };
 
 /**
- * The present green, made longer or shorter for a transit vehicle. A vehicle that waits elsewhere
- * takes at most half of what the green has beyond its minimum. The vehicle's own green grows by no
- * more than one cycle has to spare, so that the others get their time back within the next.
+ * Extends or shortens the current green for a transit call. An early green for another signal group
+ * removes at most half of the time above the minimum green. A green extension is limited to the
+ * slack of one cycle, so that the other groups recover their time within the next cycle.
  */
 export const applyPriority = (
   situation: ControllerState,
@@ -191,7 +203,7 @@ export const applyPriority = (
   return { ...now, untilMs: Math.min(wasMs, Math.max(halfMs, at + AT_ONCE_MS)) };
 };
 
-/** How much longer a green may be, so that the next cycle can make up for it. */
+/** Returns the longest green extension that the next cycle can compensate for. */
 const spareMs = (situation: ControllerState): number => {
   const { intersection, own } = situation;
   if (own) return programSlack(intersection, own).spareMs;
@@ -199,7 +211,7 @@ const spareMs = (situation: ControllerState): number => {
   return isPlanned ? cycleSlack(intersection, splitsOf(situation)).spareMs : EXTENSION_MS;
 };
 
-/** The length of a green that keeps half of what it has beyond its minimum. */
+/** Returns the duration of a green after removing half of its time above the minimum green. */
 export const halfSlackMs = (
   intersection: Intersection,
   { stage, fromMs, untilMs }: Green,
@@ -208,7 +220,7 @@ export const halfSlackMs = (
   return least + Math.max(0, untilMs - fromMs - least) / 2;
 };
 
-/** While a transit vehicle waits, greens of other groups are shorter. */
+/** Shortens the next green if a transit vehicle is waiting for a different signal group. */
 const withPriority = ({ calls, intersection }: ControllerState, next: Green, at: number): Green => {
   const call = standingPriority(calls, at);
   if (!call || litBy(next.stage).includes(call.group)) return next;
@@ -216,7 +228,10 @@ const withPriority = ({ calls, intersection }: ControllerState, next: Green, at:
   return { ...next, untilMs: Math.min(next.untilMs, halfMs) };
 };
 
-/** The next stage in order, from `fromMs` or after the present green, and when its green ends. */
+/**
+ * Returns the green of the next stage in sequence. It starts at `fromMs`, or after the current
+ * green if `fromMs` is null.
+ */
 const followingGreen = (situation: ControllerState, fromMs: number | null): Green => {
   const { intersection, now, own, offsetMs } = situation;
   if (own) return followingStep({ intersection, own, offsetMs, now, fromMs: fromMs ?? 0 });
@@ -237,7 +252,9 @@ const followingGreen = (situation: ControllerState, fromMs: number | null): Gree
   return { stage, fromMs: startMs, untilMs: startMs + greenMs, ...by };
 };
 
-/** Without a plan, stages for which nobody has called are skipped. */
+/**
+ * Returns the index of the next split to run. Without a plan, stages without a call are skipped.
+ */
 const placeOf = (situation: ControllerState, splits: readonly Split[], from: number): number => {
   for (let k = 0; k < splits.length; k += 1) {
     const { stage, splitMs } = splits[(from + k) % splits.length] as Split;
@@ -246,7 +263,10 @@ const placeOf = (situation: ControllerState, splits: readonly Split[], from: num
   return from % splits.length;
 };
 
-/** The stage without on-call groups that nobody has called; null when no group is left. */
+/**
+ * Removes the on-call signal groups that have no call from a stage. Returns null if no group
+ * remains.
+ */
 export const withoutUncalled = (
   { intersection, walks }: ControllerState,
   stage: Stage,

@@ -1,17 +1,20 @@
 /**
- * Operators who subscribe to the status of an intersection's lamps, and the messages to them. Pure
- * helper functions for `phases.ts` and `witness.ts`; for each intersection one of the two reports.
+ * Manages operator subscriptions to the lamp status of an intersection and builds the status
+ * messages. Pure helper functions for `phases.ts` and `witness.ts`. Each intersection is reported
+ * by only one of those two machines.
  *
- * A subscription ends after the time that the operator asked for, and the operator's command renews
- * it. So a command that is gone costs nothing for long, and without subscribers nothing is sent.
- * *Not taken:* sending every change to everybody, which would be most of the traffic of a large
- * cluster.
+ * A subscription expires after the requested duration unless the operator's command renews it. A
+ * command that has exited therefore causes traffic only briefly, and nothing is sent without
+ * subscribers. Rejected alternative: broadcasting every change, which would make up most of the
+ * network traffic of a large cluster.
  */
 
 import type { Emitted, FactAs, HeardAs, Message, Only } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
-/** Subscribers at one time. Beyond that the oldest is dropped. */
+/**
+ * Maximum number of concurrent subscribers. Beyond this limit, the oldest subscriber is dropped.
+ */
 const SUBSCRIBERS_MAX = 8;
 
 export interface Subscriber {
@@ -22,13 +25,13 @@ export interface Subscriber {
 
 export type StatusMessage = Only<Message, 'phases.tell'>;
 
-/** The subscriber that a question adds. */
+/** Creates a subscriber from a `phases.ask` request. */
 export const subscriberOf = ({ reply, forMs, at }: HeardAs<'phases.ask'>): Subscriber => ({
   ...reply,
   untilMs: at + forMs,
 });
 
-/** The subscribers from `at` on, including a new one. */
+/** Adds or renews a subscriber, and removes the subscriptions that have expired by `at`. */
 export const withSubscriber = (
   subscribers: readonly Subscriber[],
   subscriber: Subscriber,
@@ -41,7 +44,7 @@ export const withSubscriber = (
   return [...others, subscriber].slice(-SUBSCRIBERS_MAX);
 };
 
-/** The status messages to all present subscribers. */
+/** Builds a status message for each subscriber whose subscription has not expired. */
 export const statusMessages = (
   subscribers: readonly Subscriber[],
   at: number,
@@ -56,8 +59,8 @@ export const statusMessages = (
     }));
 
 /**
- * What an event of the log asks of this intersection, to be confirmed to subscribers; null if
- * nothing.
+ * Returns the plan or call to acknowledge to subscribers for a committed log entry, or null if the
+ * entry has none for this intersection.
  */
 export const acknowledgementOf = (
   { command }: FactAs<'replica.committed'>,

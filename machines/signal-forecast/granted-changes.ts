@@ -1,7 +1,7 @@
 /**
- * Forecasts the signal groups of one node at a shared intersection, from the rights of way that it
- * uses. These are final, so a green comes as granted. The last stage that was granted may be granted
- * for longer, and what follows it is not agreed on yet.
+ * Forecasts the signal groups of one node at a shared intersection from the rights of way that the
+ * node holds. Grants are final, so each green occurs as granted. The last granted stage may still
+ * be extended, and the stage after it has not been agreed yet.
  */
 
 import { rightOf } from '../replicated-state/right-of-way.ts';
@@ -9,14 +9,17 @@ import type { Context as Holder } from '../shared-intersection/holder.ts';
 import { type NextGreen, nextGreens, sentSpans } from './lit-spans.ts';
 import type { Change, Changes } from './situation.ts';
 
-/** How far apart the ends of one stage may be, on clocks that are estimated. In milliseconds. */
+/**
+ * Tolerance in milliseconds for treating two end times as the end of the same stage. It allows for
+ * clock estimation errors.
+ */
 const TOGETHER_MS = 1000;
-/** In how many of a hundred cases the last granted stage ends as planned. */
+/** Probability, in percent, that the last granted stage ends as planned. */
 const PLANNED_CONFIDENCE = 90;
 
 type Granted = Pick<Holder, 'state' | 'estimates' | 'intersection' | 'shown'>;
 
-/** The changes of each group that this node serves. */
+/** Returns the forecast signal changes of each signal group that this node controls. */
 export const grantedChanges = (
   { state, estimates, intersection, shown }: Granted,
   at: number,
@@ -25,7 +28,8 @@ export const grantedChanges = (
   const clock = estimates.find(({ term }) => term === right?.last.term);
   if (!right || !clock || !shown) return new Map();
   const { greenUntilMs, plannedMs, call } = right.last;
-  // For a preemption others give up what was granted, and its green may come at any moment.
+  // During a preemption, other nodes release their grants, so the preemption green can start at any
+  // time.
   const isCalled = state.preemptions?.some((call) => call.intersection === intersection?.id);
   const last = {
     endMs: greenUntilMs - clock.offsetMs,
@@ -41,9 +45,9 @@ export const grantedChanges = (
 interface LastStage {
   readonly endMs: number;
   readonly plannedMs: number;
-  /** Whether it serves a call, and so may be granted for longer than it is planned. */
+  /** True if the stage serves a call and may therefore be extended beyond its planned end. */
   readonly isCalled: boolean;
-  /** When a green may begin at the earliest that is not granted yet. */
+  /** Earliest start time of a green that has not been granted yet. */
   readonly nextMs: number;
 }
 

@@ -1,32 +1,34 @@
 /**
- * When each signal group is green while one stage follows another. It reads the sequences that the
- * lamps would get for them, so it knows of no rule of its own for changes between stages.
+ * Computes the green intervals of each signal group over a series of stages. The intervals are
+ * derived from the sequences that the lamp driver would receive, so the rules for stage changes are
+ * not duplicated here.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { Show } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type Green, sequenceOf } from '../intersection-model/stage-sequence.ts';
 
-/** A green and the one after it. `now` is null if the next one begins from red. */
+/** A green and its successor. `current` is null if the next green starts from all-red. */
 export interface Transition {
   readonly now: Green | null;
   readonly next: Green;
 }
 
-/** When a group is green. Instants are milliseconds of the node's clock. */
+/** One green interval of a signal group. Timestamps are in milliseconds on the node's clock. */
 export interface LitSpan {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Whether it may go on after `untilMs`: what follows is not known. */
+  /** True if the green may continue after `untilMs`, because the following stage is unknown. */
   readonly isOpen?: boolean;
 }
 
-/** The same for each group, in order of time. */
+/** The green intervals of each signal group, in time order. */
 export type LitSpans = ReadonlyMap<string, readonly LitSpan[]>;
 
 /**
- * The greens of each group. The `now` of each transition is the `next` of the one before it, perhaps
- * with another end, which counts.
+ * Computes the green intervals of each signal group. The `current` green of each transition is the
+ * `next` green of the previous transition. If their end times differ, the end time of `current`
+ * applies.
  */
 export const litSpans = (
   intersection: Intersection,
@@ -50,7 +52,7 @@ export const litSpans = (
   return spans;
 };
 
-/** The greens in what was sent to a lamp driver. */
+/** Extracts the green intervals from the timelines that were sent to a lamp driver. */
 export const sentSpans = (timelines: Show['timelines']): LitSpans =>
   new Map(
     Object.entries(timelines).map(([group, steps]) => {
@@ -73,13 +75,16 @@ const addGreens = (found: LitSpan[], steps: Show['timelines'][string], window: L
   }
 };
 
-/** The next instants at which a group turns green and its green ends. */
+/** The next start and the next end of a signal group's green. */
 export interface NextGreen {
   readonly fromMs: number | undefined;
   readonly untilMs: number | undefined;
 }
 
-/** The changes of each group after `at`. What the spans leave open is not known. */
+/**
+ * Returns the next start and end of green after `at` for each signal group. A time that the
+ * intervals do not determine is undefined.
+ */
 export const nextGreens = (spans: LitSpans, at: number): ReadonlyMap<string, NextGreen> =>
   new Map(
     [...spans].map(([group, greens]) => [

@@ -1,9 +1,9 @@
 /**
- * When each group at which somebody waits is green at the latest, under control by sensors. Two rules
- * bound that: who has waited too long is served next, and actuated control ends a green at its
- * maximum while others wait, and goes on to the next stage in order.
+ * Computes the latest start of green for each signal group with waiting traffic under sensor
+ * control. Two rules provide the bound: an overdue group is served next, and actuated control maxes
+ * out a green when there is a conflicting call and then serves the next stage in sequence.
  *
- * The bounds hold while somebody waits there whom the sensors see.
+ * The bound for a signal group holds only while the sensors detect traffic waiting there.
  */
 import type { Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
@@ -14,7 +14,7 @@ import { AT_ONCE_MS } from '../signal-control/stage-choice.ts';
 import { DARK_S_MAX, HELD_S_MAX } from '../vehicle-detection/traffic-estimate.ts';
 import type { Situation } from './situation.ts';
 
-/** Instants by group. Groups without one may wait for ever. */
+/** Latest start of green, keyed by signal group. A group without an entry has no upper bound. */
 export type LatestStarts = ReadonlyMap<string, number>;
 
 export const latestStarts = (situation: Situation, at: number, table: StageTable): LatestStarts => {
@@ -23,18 +23,19 @@ export const latestStarts = (situation: Situation, at: number, table: StageTable
   const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
   const overdue = overdueFrom(situation, at);
   const turnMs = Math.max(...table.minGreenS) * 1000 + changeMs;
-  // Whoever is overdue first goes first, and somebody else may just have begun.
+  // Overdue signal groups are served in the order in which they become overdue, and another stage
+  // may have just started.
   const latest = new Map(overdue.map(({ group, fromMs }, k) => [group, fromMs + (k + 2) * turnMs]));
   if (sensorControl(situation) !== 'actuated') return latest;
   const firstMs = overdue[0]?.fromMs ?? Number.POSITIVE_INFINITY;
   for (const [group, atMs] of inTurn(situation, at, changeMs)) {
-    // Somebody overdue would change the order.
+    // The bound from the stage order is valid only until the first signal group becomes overdue.
     if (atMs < firstMs) latest.set(group, Math.min(atMs, latest.get(group) ?? atMs));
   }
   return latest;
 };
 
-/** From when on each waiting group counts as overdue, the first one first. */
+/** Returns the time at which each waiting signal group becomes overdue, earliest first. */
 const overdueFrom = ({ intersection, waits = [] }: Situation, at: number) =>
   waits
     .flatMap(({ group, heldS, darkS, stuckS }) => {
@@ -47,7 +48,10 @@ const overdueFrom = ({ intersection, waits = [] }: Situation, at: number) =>
     })
     .sort((a, b) => a.fromMs - b.fromMs);
 
-/** When actuated control reaches each waiting group if all greens before it last to their maximum. */
+/**
+ * Returns the time at which actuated control serves each waiting signal group if all preceding
+ * greens max out.
+ */
 const inTurn = (
   { intersection, now, next, expected, walks }: Situation,
   at: number,

@@ -1,8 +1,9 @@
 /**
- * Forecasts an intersection that follows a plan or a program. Its future is decided by what is known
- * now, so it is played several times, each with another assumption about what is not quite known: the
- * cluster's time, when a preemption ends, whether somebody is still inside the intersection. The
- * bounds are the first and the last instant among these plays.
+ * Forecasts the signals of an intersection that follows a plan or a program. The current state
+ * determines the future signals apart from three uncertainties: cluster time, the end of a
+ * preemption, and vehicles still inside the intersection. The forecast runs several rollouts with
+ * different assumptions about these. The bounds are the earliest and latest times over all
+ * rollouts.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type Call, standingPreemption } from '../signal-control/preemption-calls.ts';
@@ -12,23 +13,27 @@ import { litSpans, type NextGreen, nextGreens } from './lit-spans.ts';
 import { type Assumptions, plannedCourse } from './planned-course.ts';
 import type { Change, Changes, Situation } from './situation.ts';
 
-/** By how much the estimate of the cluster's time may change. In milliseconds. */
+/** Assumed maximum change in the estimate of cluster time, in milliseconds. */
 const OFFSET_MS = 50;
-/** A preemption without an end is assumed to last for a day. In milliseconds. */
+/** Assumed duration of a preemption without an end time: one day, in milliseconds. */
 const ENDLESS_MS = 86_400_000;
-/** By how many leads the green of a preemption outlasts the call, usually and at most. */
+/**
+ * Typical and maximum time by which a preemption green outlasts its call, in multiples of
+ * `sequenceLeadMs`.
+ */
 const HELD_LEADS = { likely: 2, most: 3 };
 /**
- * In how many of a hundred cases the likely instant is right while a preemption is served. This is an
- * assumption: callers may end a call before its time.
+ * Probability, in percent, that the likely time of a change is correct during a preemption. The
+ * value is an assumption, because callers may cancel a call early.
  */
 const PREEMPTED_CONFIDENCE = 50;
 /**
- * The same where vehicles inside the intersection may put off greens. With SUMO's traffic it was 82
- * at cologne1, where the junction is jammed, and 97 and 100 at ingolstadt7 and cologne8.
+ * Probability, in percent, that the likely time of a change is correct when vehicles inside the
+ * intersection can delay greens. In SUMO it was 82 in the congested cologne1 scenario, 97 in
+ * ingolstadt7 and 100 in cologne8.
  */
 const DELAYED_CONFIDENCE = 90;
-/** A range of this length or less is as good as one instant. In milliseconds. */
+/** A forecast range up to this length is treated as an exact time. In milliseconds. */
 const SAME_MS = 2000;
 
 export const plannedChanges = (
@@ -36,7 +41,8 @@ export const plannedChanges = (
   at: number,
 ): ((group: Intersection['groups'][number]) => Changes) => {
   const { intersection, own, offsetMs, calls, expected, timing } = situation;
-  // Within a cycle each group turns green, and within another that green ends.
+  // Simulate two cycles: each signal group turns green within the first, and that green ends within
+  // the second.
   const count = 2 * (own ? own.steps.length : splitsOf(situation).length) + 2;
   const play = (assumptions: Partial<Assumptions>, shiftMs = 0) => {
     const shifted = { ...situation, offsetMs: offsetMs === null ? null : offsetMs + shiftMs };
@@ -56,7 +62,7 @@ export const plannedChanges = (
     ({ untilMs }: Call) =>
       (untilMs ?? at + ENDLESS_MS) + leads * timing.sequenceLeadMs;
   const isCalled = standingPreemption(calls, at) !== undefined;
-  // A program that is run to the second waits for nobody.
+  // A program that runs exactly as timed never delays a green for vehicles inside the intersection.
   const delayMs = expected && !own ? GREEN_DELAY_MS_MAX : 0;
   const likely = play({});
   const plays = [

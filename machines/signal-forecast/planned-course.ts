@@ -1,6 +1,7 @@
 /**
- * The greens to come at an intersection that follows a plan or a program. The functions that decide
- * about them are played ahead, so the course is what will be decided unless something new happens.
+ * Rolls out the upcoming greens of an intersection that follows a plan or a program. The rollout
+ * calls the controller's own decision functions, so it matches the actual decisions unless a new
+ * event occurs.
  */
 import { litBy } from '../../protocol/district/queries.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
@@ -15,19 +16,19 @@ import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-c
 import type { Transition } from './lit-spans.ts';
 import type { Situation } from './situation.ts';
 
-/** What is assumed about things that nobody knows yet. */
+/** Assumptions that a rollout makes about unknown future values. */
 export interface Assumptions {
-  /** The present. */
+  /** The current time. */
   readonly atMs: number;
-  /** Until when the green for a preemption is held. */
+  /** Returns the time until which the green for a preemption is held. */
   readonly heldUntilMs: (call: Call) => number;
-  /** Whether greens last as planned, or as short or as long as they may. */
+  /** Selects the planned, minimum or maximum duration for every green. */
   readonly length: 'planned' | 'least' | 'most';
-  /** By how much somebody inside the intersection puts off each green. In milliseconds. */
+  /** Delay of each green caused by vehicles inside the intersection, in milliseconds. */
   readonly delayMs: number;
 }
 
-/** The next `count` greens. */
+/** Returns the transitions to the next `count` greens. */
 export const plannedCourse = (
   situation: Situation,
   assumptions: Assumptions,
@@ -45,9 +46,10 @@ export const plannedCourse = (
   return course;
 };
 
-/** The preemption for which the present green is held. */
+/** Returns the preemption for which the current green is held, if any. */
 const servedCall = ({ now, next, calls }: Situation, { atMs }: Assumptions): Call | undefined => {
-  // A preemption for which the next green could still be replaced has replaced it.
+  // If a next green exists, no preemption holds the current one: the preemption would have replaced
+  // the next green while that was possible.
   if (!now || next) return undefined;
   const call = standingPreemption(calls, Math.max(atMs, now.fromMs));
   return call && isServedBy(now.stage, call) ? call : undefined;
@@ -67,7 +69,7 @@ const nextTransition = (
   if (served) {
     const held = { ...now, untilMs: Math.max(now.untilMs, assumptions.heldUntilMs(served)) };
     const after = { ...withoutCall(state, served), now: held };
-    // Another preemption may wait for this one to end.
+    // Another preemption may be waiting for the current one to end.
     const overMs = Math.max(assumptions.atMs, assumptions.heldUntilMs(served));
     const other = standingPreemption(after.calls, overMs) ?? null;
     const decided = decideNext(after, other, other ? overMs : held.untilMs);
@@ -80,7 +82,7 @@ const nextTransition = (
   return { now: decided.now, next: resized(state, decided.next, assumptions) };
 };
 
-/** The state when `next` turns green. */
+/** Returns the controller state at the start of the green `next`. */
 const stateAtStart = (state: Situation, next: Green): Situation => {
   const lit = new Set(litBy(next.stage));
   const calls = state.calls.filter(({ kind, group }) => kind !== 'transit' || !lit.has(group));
@@ -104,7 +106,7 @@ const resized = (state: Situation, next: Green, assumptions: Assumptions): Green
   return delayed({ ...next, untilMs: next.fromMs + bounds[length] }, assumptions);
 };
 
-/** How long a green may last; null if its length is fixed. */
+/** Returns the duration bounds of a green, or null if its duration is fixed. */
 const boundsOf = (state: Situation, { stage, step, call }: Green): GreenBounds | null => {
   const { intersection, own } = state;
   if (call !== undefined) return null;

@@ -1,7 +1,8 @@
 /**
- * Forecasts an intersection that is controlled by its sensors. What was sent to the lamps comes as it
- * was sent. Beyond it any stage may follow, so a change comes no earlier than minimum greens, ambers
- * and clearances allow, and a latest instant is known only where somebody waits.
+ * Forecasts the signals of an intersection under sensor control. Changes that were already sent to
+ * the lamp driver occur as sent. After them any stage may follow. The earliest time of a change
+ * therefore follows from minimum greens, ambers and red clearances, and a latest time is known only
+ * for signal groups with waiting traffic.
  */
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
@@ -16,8 +17,8 @@ import { sensedCourse } from './sensed-course.ts';
 import type { Change, Changes, Situation } from './situation.ts';
 
 /**
- * In how many of a hundred cases a change comes within two seconds of the instant for which the
- * planner has it, by how far ahead that is. Measured at the shipped arterial and at cologne8.
+ * Probability, in percent, that a change occurs within two seconds of the planner's prediction, by
+ * forecast horizon. Measured on the bundled arterial and on SUMO's cologne8 scenario.
  */
 const CONFIDENCES = {
   adaptive: [
@@ -48,7 +49,7 @@ export const sensedChanges = (situation: Situation, at: number): ((group: Group)
     litSpans(intersection, next ? [{ now, next }] : [{ now: null, next: last }]),
     at,
   );
-  // While a preemption is served, nobody asks the sensors.
+  // Sensor control is suspended during a preemption.
   const isCalled = standingPreemption(situation.calls, at) !== undefined;
   const course = isCalled ? [] : sensedCourse(situation, at, endMs);
   const likely = nextGreens(litSpans(intersection, course), at);
@@ -83,7 +84,10 @@ export const sensedChanges = (situation: Situation, at: number): ((group: Group)
   };
 };
 
-/** A change that was sent to the lamps, and may still be put off by so much. */
+/**
+ * Returns the forecast for a change that was already sent to the lamp driver and can still be
+ * delayed by up to `delayMs`.
+ */
 const sentChange = (atMs: number, delayMs: number): Change => ({
   earliestMs: atMs,
   latestMs: atMs + delayMs,
@@ -91,12 +95,12 @@ const sentChange = (atMs: number, delayMs: number): Change => ({
   confidence: 100,
 });
 
-/** When the last green that was sent ends at the earliest. */
+/** Returns the earliest end time of the last green that was sent to the lamp driver. */
 const earliestEndMs = ({ intersection, now, next, calls }: Situation, at: number): number => {
   const last = next ?? now;
   if (!last) return at;
   const call = standingPreemption(calls, at);
-  // The green of a preemption is only ever put off.
+  // A preemption green can be extended but never shortened.
   if (call && isServedBy(last.stage, call)) return last.untilMs;
   return Math.max(
     last.fromMs + minGreenMs(intersection, last.stage) + SLACK_MS,
@@ -105,7 +109,7 @@ const earliestEndMs = ({ intersection, now, next, calls }: Situation, at: number
   );
 };
 
-/** The stages as numbers, with one that may have been made up for a call. */
+/** Returns the stage table, extended by `stage` if that is an ad hoc stage created for a call. */
 const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
   const table = stageTableOf(intersection);
   if (table.stages.includes(stage)) return table;
@@ -115,11 +119,14 @@ const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
 interface Place {
   readonly intersection: Intersection;
   readonly table: StageTable;
-  /** The last stage that was sent. */
+  /** Index of the last stage that was sent to the lamp driver. */
   readonly place: number;
 }
 
-/** From the end of the last stage that was sent to the next start of a group's green, at least. */
+/**
+ * Returns the minimum time from the end of the last stage sent to the next start of a signal
+ * group's green.
+ */
 const soonestStartMs = (
   { intersection, table: { stages, changeS, minGreenS }, place }: Place,
   { id, amberS }: Group,
@@ -132,14 +139,15 @@ const soonestStartMs = (
     const changesS = changeS[place]?.[k] ?? 0;
     const isIn = litBy(to).includes(id);
     if (!isLit) return isIn ? changesS : Number.POSITIVE_INFINITY;
-    // It turns red first, in this change or in a later one.
+    // A signal group that is green must first turn red, either in this stage change or in a later
+    // one.
     const isKept = isIn && keptBy(intersection, { from, to }).has(id);
     return isIn && !isKept ? changesS : changesS + (minGreenS[k] ?? 0) + (isKept ? backS : 0);
   });
   return Math.min(...soonestS) * 1000;
 };
 
-/** The groups that no stage serves together with this one. */
+/** Returns the signal groups that are never green in the same stage as `group`. */
 const rivalsOf = ({ stages, groups }: StageTable, group: string): string[] => {
   const together = new Set(
     stages

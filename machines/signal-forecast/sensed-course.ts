@@ -1,10 +1,11 @@
 /**
- * The greens to come at an intersection that is controlled by its sensors, as its planner would have
- * them now. It plans anew every second, so only the next change or two come as planned.
+ * Rolls out the upcoming greens of an intersection under sensor control, using the current best
+ * plan of the adaptive planner. The planner replans every second, so only the next one or two
+ * changes occur as planned.
  *
- * Actuated control has no plan, and is forecast by the same planner: both end a green when its queue
- * has left. *Not taken:* greens in the order of the stages, each until its queue has left. That was
- * no better.
+ * Actuated control has no plan and is forecast with the same planner, because both modes end a
+ * green once its queue has discharged. Rejected alternative: running the stages in sequence, each
+ * until its queue has discharged. That was no more accurate.
  */
 import { changeMs, type Green } from '../intersection-model/stage-sequence.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';
@@ -12,7 +13,10 @@ import { AT_ONCE_MS } from '../signal-control/stage-choice.ts';
 import type { Transition } from './lit-spans.ts';
 import type { Situation } from './situation.ts';
 
-/** `earliestEndMs`: when the last green that was sent ends at the earliest. */
+/**
+ * Returns the transitions of the planner's best plan. `earliestEndMs` is the earliest end time of
+ * the last green that was sent to the lamp driver.
+ */
 export const sensedCourse = (
   { intersection, now, next, expected, walks }: Situation,
   at: number,

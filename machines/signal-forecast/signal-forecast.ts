@@ -1,11 +1,11 @@
 /**
- * Forecasts the signals of an intersection that one node serves: for each signal group when it turns
- * green, and when its green ends. A pure function of what the controller knows.
+ * Forecasts the signals of an intersection that a single node controls: the next start and end of
+ * green for each signal group. The forecast is a pure function of the controller state.
  *
- * The bounds hold unless something new happens: a preemption, an operator's command, a new plan, a
- * fault, or sensors that come or go. That is how SAE J2735 defines them. *Not taken:* bounds that
- * hold whatever happens. Anybody may call for green at any moment, so no latest instant would be
- * known, and no earliest one later than the next minimum green allows.
+ * As in SAE J2735, the bounds hold unless a new event occurs: a preemption, an operator command, a
+ * new plan, a fault, or the loss or recovery of sensors. Rejected alternative: bounds that hold
+ * unconditionally. A call for green can arrive at any time, so there would be no latest time, and
+ * the earliest time could never be later than the next minimum green allows.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -14,11 +14,14 @@ import { plannedChanges } from './planned-changes.ts';
 import { sensedChanges } from './sensed-changes.ts';
 import type { Change, Changes, Situation } from './situation.ts';
 
-/** Instants are rounded outwards to this. In milliseconds. */
+/** Resolution of a forecast in milliseconds. Bounds are rounded outwards to a multiple of it. */
 const UNIT_MS = 100;
-/** How much earlier or later than its sequence a lamp may change. In milliseconds. */
+/** Maximum deviation of an actual signal change from its scheduled time, in milliseconds. */
 const JITTER_MS = 20;
-/** In how many of a hundred cases a change comes as planned beyond a preemption that is announced. */
+/**
+ * Probability, in percent, that a change occurs as planned after the start of a scheduled
+ * preemption.
+ */
 const ANNOUNCED_CONFIDENCE = 50;
 
 export const forecastSignals = (situation: Situation, at: number): GroupForecast[] => {
@@ -40,7 +43,10 @@ export const forecastSignals = (situation: Situation, at: number): GroupForecast
   });
 };
 
-/** From an announced preemption on, everything may change. */
+/**
+ * Widens the bounds of a change that may occur after a scheduled preemption starts, because the
+ * preemption can alter any later change.
+ */
 const upToCall = (change: Change, callMs: number): Change => {
   const { earliestMs, latestMs, confidence } = change;
   const isBefore = latestMs !== null && latestMs < callMs;
@@ -53,7 +59,10 @@ const upToCall = (change: Change, callMs: number): Change => {
   };
 };
 
-/** The changes of a group as others get them: counted from now, and rounded outwards. */
+/**
+ * Converts the changes of a signal group to their published form: relative to `at`, with the bounds
+ * rounded outwards.
+ */
 export const toldChanges = (
   { start, end }: Changes,
   at: number,

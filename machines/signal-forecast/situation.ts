@@ -1,31 +1,33 @@
-/** What a forecast of signals is based on, and what its parts make of it. */
+/** Input and result types shared by the signal forecast modules. */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import type { ControllerState } from '../signal-control/splits.ts';
 import type { GroupState } from '../vehicle-detection/traffic-estimate.ts';
 
-/** The state on which an intersection's controller decides, and what its lamps follow. */
+/** The controller state of an intersection, together with the state of its lamps. */
 export interface Situation extends ControllerState {
-  /** The green that was sent to follow the present one; null while that is not decided. */
+  /** The next green that was sent to the lamp driver, or null if it has not been decided yet. */
   readonly next: Green | null;
-  /** What the lamp driver reports. */
+  /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
   readonly timing: Pick<Timing, 'sequenceLeadMs'>;
-  /** How long people wait at each signal group; none without sensors. */
+  /** Waiting times at each signal group. Absent or empty without sensors. */
   readonly waits?: readonly GroupState[];
 }
 
-/** A change of a signal group, in milliseconds of the node's clock. Null: not known. */
+/**
+ * The forecast time of a signal change, in milliseconds on the node's clock. Null means unknown.
+ */
 export interface Change {
   readonly earliestMs: number;
   readonly latestMs: number | null;
   readonly likelyMs: number | null;
-  /** In how many of a hundred cases it comes within two seconds of `likelyMs`. */
+  /** Probability, in percent, that the change occurs within two seconds of `likelyMs`. */
   readonly confidence: number;
 }
 
-/** The next start of a group's green, and the end of its present or next green. */
+/** The next start of a signal group's green, and the end of its current or next green. */
 export interface Changes {
   readonly start: Change | null;
   readonly end: Change | null;

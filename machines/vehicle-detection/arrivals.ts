@@ -1,22 +1,22 @@
 /**
- * Estimates the traffic of one intersection from its sensors. Every step of readings
- * (`sensors.read`) becomes one `arrivals.expected`: when each vehicle could reach the stop line,
- * how long it has waited, and which vehicles do not move at green. The stage controller
- * (`signal-control/phases.ts`) asks its planner as soon as it receives that event, so the planner
- * always plans with the stage that is really lit. A planner that is a machine of its own and sends
- * requests would plan with a stage that may have changed meanwhile.
+ * Estimates the traffic at one intersection from its sensors. Each step of readings
+ * (`sensors.read`) produces one `arrivals.expected` event, with each vehicle's earliest arrival at
+ * the stop line, its waiting time, and the vehicles that do not move at green. The stage controller
+ * (`signal-control/phases.ts`) runs its planner as soon as it receives that event, so the planner
+ * always uses the current stage. A planner in a separate machine that sent requests could plan from
+ * a stale stage.
  *
- * When all sensors are silent for a few steps, the estimate is dropped and `arrivals.lost` makes
- * the lamps run without sensors. A single sensor that fails is reported and left out, and its
- * signal groups are put on recall. What people ordered stands in place of a sensor
- * (`forced-sensors.ts`).
+ * If no sensor reports for a few steps, the estimate is discarded and `arrivals.lost` switches the
+ * controller to operation without sensors. A single failed sensor is reported and ignored, and its
+ * signal groups are put on recall. An operator can override a sensor (`forced-sensors.ts`).
  *
- * Every other second the node sends all others one datagram: which vehicles leave towards each
- * neighbour, and which streets are full. From the same messages of its neighbours it adds vehicles
- * that its own sensors cannot see yet, and does not count on greens that lead into full streets.
+ * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
+ * each neighbour and the streets that are full. It uses the same messages from its neighbours to
+ * add vehicles that are beyond the range of its own sensors, and to discount greens that lead into
+ * full streets.
  *
- * Once a minute the leader gets the flows, for its plans. It does not get sensor readings each
- * second, because plans follow hours and not seconds.
+ * Once a minute, the node reports its flows to the leader, which uses them to compute plans. The
+ * leader does not need readings every second, because plans respond to traffic over hours.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -49,20 +49,22 @@ import {
 } from './spillback.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
 
-/** After this silence the last readings are too old to be used. In milliseconds. */
+/** Time without sensor readings after which the last readings are stale, in milliseconds. */
 const SILENCE_MS_MAX = 3_500;
-/** How often flows are reported to the leader. In milliseconds. */
+/** Interval at which flows are reported to the leader, in milliseconds. */
 const REPORT_MS = 60_000;
 const HOUR_S = 3600;
-/** How often forecasts are sent to neighbours. In milliseconds. */
+/** Interval at which forecasts are sent to neighbours, in milliseconds. */
 const FORECAST_MS = 2_000;
-/** Readings arrive once a second, but not to the millisecond. */
+/**
+ * Tolerance for jitter in the arrival of sensor readings, which nominally arrive once per second.
+ */
 const EARLY_MS = 100;
 
 export interface ArrivalsInput {
   readonly id: string;
   readonly intersection: Intersection | null;
-  /** The links from and to the intersection. */
+  /** The links that start or end at the intersection. */
   readonly links: readonly Link[];
 }
 
@@ -71,17 +73,20 @@ export interface Context extends ArrivalsInput {
   readonly estimator: EstimatorState;
   readonly use: GreenUse;
   readonly leader: string | null;
-  /** When flows were last reported to the leader, or when the first readings came. */
+  /**
+   * Time of the last flow report to the leader, or of the first readings if no report has been sent
+   * yet.
+   */
   readonly flowsReportedMs: number | null;
   /** The state of each sensor, sorted by name. */
   readonly sensors: readonly SensorState[];
-  /** Sensors in whose place an order of people stands. */
+  /** Sensors that an operator has overridden. */
   readonly forced: readonly ForcedSensor[];
-  /** Vehicles on their way from neighbours. */
+  /** Platoons approaching from neighbouring intersections. */
   readonly platoons: readonly Platoon[];
-  /** Streets to neighbours that have no room. */
-  readonly full: readonly FullStreet[];
-  /** When a forecast was last sent; null when the last one was empty. */
+  /** Outbound streets that neighbours have reported as full. */
+  readonly fullStreets: readonly FullStreet[];
+  /** Time at which the last forecast was sent, or null if that forecast was empty. */
   readonly forecastSentMs: number | null;
 }
 
@@ -90,6 +95,14 @@ export type Events =
   | FactAs<'orders.changed'>
   | HeardAs<'arrivals.forecast'>;
 
+/**
+ * State machine that estimates the traffic at one intersection from its sensors.
+ *
+ * It emits `arrivals.expected` for each `sensors.read` event, and `arrivals.lost` when the readings
+ * stop. It also reports failed sensors, exchanges platoon forecasts with neighbouring
+ * intersections, and reports flows to the leader. Its input is the node id, the intersection and
+ * the intersection's links.
+ */
 export const arrivalsMachine = setup({
   types: {} as { input: ArrivalsInput; context: Context; events: Events; emitted: Emitted },
   delays: { silence: SILENCE_MS_MAX },
@@ -143,7 +156,7 @@ export const arrivalsMachine = setup({
       const street = { intersection, links };
       const coming = expectedFromNeighbours(platoons, street, { expected, read, at });
       const blocked = [
-        ...blockedGroups(context.full, street, at),
+        ...blockedGroups(context.fullStreets, street, at),
         ...groupsIntoFullInside(intersection, expected, lamps),
       ];
       enqueue.emit({
@@ -165,7 +178,7 @@ export const arrivalsMachine = setup({
         message: { type: 'arrivals.forecast', intersection: intersection.id, streets, full },
       });
     }),
-    storeForecast: assign(({ context: { intersection, links, platoons, full }, event }) => {
+    storeForecast: assign(({ context: { intersection, links, platoons, fullStreets }, event }) => {
       assertEvent(event, 'arrivals.forecast');
       if (!intersection) return {};
       if (intersection.forecasts === false) return {};
@@ -173,10 +186,13 @@ export const arrivalsMachine = setup({
       const street = { intersection, links };
       return {
         platoons: applyForecast(platoons, street, { forecast: event, at }),
-        full: applyFullStreets(full, street, { from, full: event.full, at }),
+        fullStreets: applyFullStreets(fullStreets, street, { from, full: event.full, at }),
       };
     }),
-    /** The leader may be this node: then the flows stay in the node as a fact. */
+    /**
+     * Reports the flows to the leader. If this node is the leader, emits a local event instead of a
+     * message.
+     */
     reportFlows: enqueueActions(({ context, event, enqueue }) => {
       const { id, intersection, leader, flowsReportedMs, estimator, use } = context;
       if (!intersection || flowsReportedMs === null || leader === null) return;
@@ -202,7 +218,10 @@ export const arrivalsMachine = setup({
       use: initialGreenUse(intersection ?? { groups: [] }),
       flowsReportedMs: null,
     })),
-    reportLoss: emit({ type: 'arrivals.lost' as const, reason: 'the sensors have fallen silent' }),
+    reportLoss: emit({
+      type: 'arrivals.lost' as const,
+      reason: 'the sensors have stopped reporting',
+    }),
   },
 }).createMachine({
   id: 'arrivals',
@@ -216,7 +235,7 @@ export const arrivalsMachine = setup({
     leader: null,
     flowsReportedMs: null,
     platoons: [],
-    full: [],
+    fullStreets: [],
     forecastSentMs: null,
   }),
   initial: 'blind',
@@ -228,7 +247,7 @@ export const arrivalsMachine = setup({
     'arrivals.forecast': { actions: 'storeForecast' },
   },
   states: {
-    /** No sensor sends readings. */
+    /** No sensor readings are being received. */
     blind: {
       entry: 'resetEstimate',
       on: { 'sensors.read': { target: 'sighted', actions: 'processReadings' } },

@@ -1,15 +1,17 @@
 /**
- * Forced sensors: what people ordered stands in place of what a sensor reports. Pure helper functions
- * for `arrivals.ts`.
+ * Applies operator orders that force a sensor to occupied or empty, overriding its readings. Pure
+ * helper functions for `arrivals.ts`.
  *
- * An order names a sensor as alarms and the journal do, or a lane or approach, which means all that
- * senses there.
- * Its readings are left out. A sensor that is forced empty then calls nobody. One that is forced
- * occupied calls its groups at every red, like a vehicle that never goes: by recall (`recall.ts`).
- * *Not taken:* readings that are made up. A loop that is always covered looks like a vehicle that
- * does not move at green, and its group would soon not be counted on.
+ * An order identifies a sensor by the name used in alarms and the journal. It can also name a lane
+ * or an approach, which selects all sensors there.
  *
- * The sensor itself is judged by what it really reports, so its alarm ends when it is repaired.
+ * The readings of a forced sensor are ignored. A sensor that is forced empty places no calls. A
+ * sensor that is forced occupied puts its signal groups on recall (`recall.ts`), so they are called
+ * at every red. Rejected alternative: synthetic readings. A permanently occupied loop looks like a
+ * vehicle that does not move at green, so its signal group would soon be treated as blocked.
+ *
+ * Diagnostics still use the real readings of a forced sensor, so its alarm clears once it is
+ * repaired.
  */
 import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -18,7 +20,7 @@ import { streetOf } from '../../protocol/district/queries.ts';
 import { crossingSensor, type SensorState } from './sensor-diagnostics.ts';
 
 export interface ForcedSensor {
-  /** The sensor, the lane or the approach. */
+  /** Name of the forced sensor, lane or approach. */
   readonly of: string;
   readonly on: boolean;
 }
@@ -35,15 +37,19 @@ const isOf =
 
 type Groups = Pick<Intersection, 'groups'>;
 
-/** The groups of the movements that come from a lane or an approach, by the district file. */
+/**
+ * Returns the signal groups whose movements start at the given lane or approach, according to the
+ * district file.
+ */
 const groupsFrom = ({ groups }: Groups, from: string): string[] =>
   groups
     .filter(({ movements = [] }) => movements.some((movement) => movement.from === from))
     .map(({ id }) => id);
 
 /**
- * The sensors that an order names. A lane may have another name in the district file than for its
- * sensors; then they are those that serve no other groups than its own.
+ * Returns the sensors that an order selects. The district file and the sensors may use different
+ * names for a lane. If no name matches, returns the sensors that serve only that lane's signal
+ * groups.
  */
 const sensorsOf = (
   intersection: Groups,
@@ -58,15 +64,16 @@ const sensorsOf = (
   );
 };
 
-/** The sensors in whose place an order stands. */
+/** Returns a function that selects the sensors overridden by an operator order. */
 export const forcedAmong =
   (intersection: Groups, forced: readonly ForcedSensor[]) =>
   (sensors: readonly SensorState[]): ReadonlySet<SensorState> =>
     new Set(forced.flatMap((order) => sensorsOf(intersection, sensors, order)));
 
 /**
- * The groups that forced sensors call, without those at crossings (`withForcedPeople`). A sensor that
- * has never reported is known by its lane in the district file.
+ * Returns the signal groups called by sensors that are forced occupied, excluding crossings (see
+ * `withForcedPedestrians`). A sensor that has never reported is resolved through its lane in the
+ * district file.
  */
 export const calledByForce = (
   intersection: Groups,
@@ -83,7 +90,7 @@ export const calledByForce = (
   return [...new Set(called)];
 };
 
-/** The readings with what forced push buttons and detectors at crossings say. */
+/** Adds the forced states of push buttons and pedestrian detectors to the readings. */
 export const withForcedPeople = (
   read: Read,
   { groups }: Pick<Intersection, 'groups'>,

@@ -1,12 +1,13 @@
 /**
- * Measures how much green the traffic of an intersection uses: the part of all time in which a
- * group is green and a vehicle drives off at the stop line of its busiest lane. Pure helper
- * functions for `arrivals.ts`.
+ * Measures green utilisation: the fraction of total time during which a signal group is green and a
+ * vehicle is discharging at the stop line of its busiest lane. Pure helper functions for
+ * `arrivals.ts`.
  *
- * This is the flow ratio of Webster's method as it can be observed, whatever the lane's saturation
- * flow is: a turning vehicle that finds no gap uses up its green too. Counts alone ask for too
- * little where a lane lets few vehicles go or is full. In SUMO's ingolstadt7, plans by counts made
- * trips shorter, but queues at the network's entrances grew by more.
+ * This is the observed flow ratio of Webster's method and does not depend on the lane's saturation
+ * flow. A turning vehicle that finds no gap also uses green time. Counts alone underestimate the
+ * required green on lanes that discharge slowly or are full. In SUMO's ingolstadt7 scenario, plans
+ * based on counts shortened trips, but that gain was outweighed by longer queues at the network
+ * entries.
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -15,26 +16,26 @@ import { lookUp } from '../collections/immutable-map.ts';
 import { worthOf } from '../intersection-model/lane-groups.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
-/** The use of one group's green at one of its lanes. */
+/** The green utilisation of one signal group on one of its lanes. */
 export interface LaneUse {
   readonly group: string;
   readonly lane: string;
-  /** As a part of all time. */
+  /** Utilised green as a fraction of total time. */
   readonly used: number;
 }
 
 export interface GreenUse {
-  /** How many steps the averages cover, at most `STEPS_MAX`. */
+  /** Number of steps that the averages cover, at most `STEPS_MAX`. */
   readonly steps: number;
   readonly uses: readonly LaneUse[];
 }
 
-/** Averages cover this many steps: the shortest time that a plan stays in force. */
+/** Averaging window in steps. It equals the minimum time for which a plan stays in effect. */
 const STEPS_MAX = 300;
 /**
- * A vehicle that has not stood uses the green if it can be at the stop line within this time. In
- * seconds. One that has stood uses it in any case: it is part of the queue that the green is for,
- * and on a fast street it takes longer than this to follow the one ahead.
+ * A vehicle that has not stopped uses the green if it can reach the stop line within this many
+ * seconds. A vehicle that has stopped always uses the green: it belongs to the queue being served,
+ * and on a fast street its headway can exceed this time.
  */
 const AT_LINE_S = 2;
 
@@ -45,7 +46,7 @@ export const initialGreenUse = ({ groups }: Pick<Intersection, 'groups'>): Green
   ),
 });
 
-/** The green use after one more step. */
+/** Returns the green utilisation after one more step. */
 export const updateGreenUse = (
   intersection: Intersection,
   before: GreenUse,
@@ -66,11 +67,11 @@ export const updateGreenUse = (
   return { steps, uses };
 };
 
-/** The use of a group's green at its busiest lane. */
+/** Returns the green utilisation of a signal group on its busiest lane. */
 export const greenUseOf = ({ uses }: GreenUse, group: string): number =>
   Math.max(0, ...uses.filter((use) => use.group === group).map(({ used }) => used));
 
-/** What a second of the present green is worth to each group that has green. */
+/** Returns the effective green per second for each signal group that is currently green. */
 const presentWorth = ({ groups, stages }: Intersection, lamps: Lamps): Record<string, number> =>
   Object.fromEntries(
     groups.flatMap(({ id }) => {

@@ -1,8 +1,8 @@
 /**
- * Tracks the vehicles on each lane where sensors count vehicles but do not identify them: induction
- * loops (`loop-counts.ts`), and cameras that watch stretches of a lane, each with its number of
- * vehicles and how many of them stand. Counts are turned into vehicles, so that the planner gets the
- * same input from every kind of sensor. Pure helper functions for `traffic-estimate.ts`.
+ * Tracks the vehicles on each lane for sensors that count vehicles without identifying them. These
+ * are induction loops (`loop-counts.ts`) and cameras, which report the total and queued vehicles in
+ * each detection zone. Counts are converted into individual vehicles, so the planner receives the
+ * same input from every sensor type. Pure helper functions for `traffic-estimate.ts`.
  */
 import type { LaneReading, LoopReading, Read } from '../../protocol/cabinet/sensor-readings.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from './lane-track.ts';
 import { trackByLoops } from './loop-counts.ts';
 
-/** The tracks of all lanes after a step. */
+/** Returns the tracks of all lanes after one step. */
 export const trackLanes = (
   before: readonly LaneTrack[],
   { readings, stepS }: Read,
@@ -40,7 +40,10 @@ export const trackLanes = (
   return areas.length > 0 ? trackByAreas(steps, areas) : trackByLoops(steps, loops);
 };
 
-/** The reading nearest to the stop line knows best which groups the lane serves. */
+/**
+ * Returns the reading nearest to the stop line, which best identifies the signal groups of the
+ * lane.
+ */
 const nearest = (own: readonly (LoopReading | LaneReading)[]) => {
   const distance = (one: LoopReading | LaneReading) =>
     one.kind === 'loop' ? one.distanceM : one.nearM;
@@ -69,21 +72,24 @@ const trackByAreas = (told: readonly LaneStep[], areas: readonly LaneReading[]):
 };
 
 /**
- * A vehicle that is this much later than its free arrival has been held up or has left. In seconds.
+ * A vehicle that is this many seconds past its free-flow arrival time has either been delayed or
+ * departed.
  */
 const LATE_S = 2;
 
 /**
- * On a stretch at least this long, a vehicle that leaves at the stop line is seldom replaced in the
- * same step. In metres.
+ * In a detection zone at least this long, a departure rarely coincides with an arrival in the same
+ * step. In metres.
  */
 const LONG_M = 30;
-/** For up to this many steps a vehicle between two stretches is in neither count. */
+/**
+ * Maximum number of steps for which a vehicle between two detection zones is counted in neither.
+ */
 const UNSEEN_STEPS = 2;
 
 /**
- * `behind`: vehicles on stretches that lead to several lanes, as far as they are assigned to this
- * one.
+ * Tracks one lane from its detection zones. `sharedVehicles` is this lane's share of the vehicles
+ * in zones that feed several lanes.
  */
 const trackAreaLane = (
   told: LaneStep,
@@ -100,8 +106,8 @@ const trackAreaLane = (
   const seen = Math.min(driven.length, Math.max(0, fewer));
   const left =
     was.redS >= stepS ? 0 : Math.max(seen, hasUnseenDeparture(told, driven, own) ? 1 : 0);
-  // Any other vehicle that is missing has changed lanes or is between two stretches: the first one
-  // is still there.
+  // Any other missing vehicle has changed lanes or is between two detection zones, so the first
+  // vehicle is kept.
   const cars = driven.slice(left, left + count);
   const more = count - cars.length;
   const farM = own.at(-1)?.farM ?? 0;
@@ -125,8 +131,9 @@ const countsOf = (own: readonly LaneReading[]): AreaCounts => ({
 });
 
 /**
- * Detects a departure that no count shows, because another vehicle arrived in the same step: the
- * first vehicle should have left by now, and more vehicles are moving than are on their way.
+ * Detects a departure that the counts miss because another vehicle arrived in the same step. The
+ * evidence is that the first vehicle should have departed by now and more vehicles are moving than
+ * are expected to be approaching.
  */
 const hasUnseenDeparture = (
   { was, stepS }: LaneStep,
@@ -143,7 +150,7 @@ const hasUnseenDeparture = (
   return isLate && driving > onTheWay;
 };
 
-/** Moves each vehicle to the stretch on which it is counted. */
+/** Adjusts each vehicle's arrival time to match the detection zone in which it is counted. */
 const placeInAreas = (
   cars: readonly TrackedVehicle[],
   own: readonly LaneReading[],
@@ -165,8 +172,8 @@ const placeInAreas = (
 };
 
 /**
- * The distance of each vehicle on a stretch from the stop line: standing vehicles first, the others
- * spread evenly.
+ * Estimates the distance from the stop line of each vehicle in a detection zone. Queued vehicles
+ * are at the front, and the others are evenly spaced.
  */
 const positionsIn = ({ vehicles, queue, nearM, farM }: LaneReading): number[] =>
   Array.from({ length: vehicles }, (_, k) =>

@@ -1,22 +1,24 @@
 /**
- * The state of one lane whose sensors count vehicles but do not identify them. A vehicle that is
- * counted in is assumed to drive on freely until it leaves or is seen to stand. Pure helper
- * functions for `lane-counts.ts`.
+ * The state of one lane whose sensors count vehicles without identifying them. A vehicle that is
+ * counted in is assumed to travel at free-flow speed until it departs or is detected as stopped.
+ * Pure helper functions for `lane-counts.ts`.
  *
- * Such sensors do not tell which way a vehicle will turn. Each vehicle is assigned one turn, in the
- * shares of those that left before. When the first vehicle stands at a green of its lane for a
- * while, it is taken to need another green, or one that need not yield. Nor do loops tell which of
- * several lanes a vehicle will choose: each lane gets its share of those that left before.
+ * Counting sensors do not report turning movements, so each vehicle is assigned one according to
+ * the turning proportions of earlier departures. If the first vehicle stays stopped for a while
+ * during a green of its lane, it is assumed to need a different signal group or a protected green.
+ * Loops also do not report which lane a vehicle will choose, so arrivals are distributed in
+ * proportion to each lane's earlier departures.
  *
- * Rejected: letting any green of the lane serve a vehicle whose turn is unknown (a left-turn stage
- * then clears the whole of a mixed lane, on paper); treating every departed vehicle as still inside
- * the junction for seconds (each change of stage then waits for traffic that is long gone).
+ * Rejected alternatives: letting any green of the lane serve a vehicle with an unknown movement (in
+ * the model, a left-turn stage then clears an entire shared lane); and treating every departed
+ * vehicle as inside the intersection for several seconds (every stage change then waits for traffic
+ * that has already cleared).
  */
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 
 /**
- * A vehicle: when it could be at the stop line, and how long it has stood. In seconds. `etaS` is
- * negative when it should have arrived and is not seen to stand.
+ * A tracked vehicle with its earliest arrival at the stop line and its stopped time, both in
+ * seconds. `etaS` is negative if the vehicle should have arrived but is not detected as stopped.
  */
 export interface TrackedVehicle {
   readonly etaS: number;
@@ -31,59 +33,59 @@ export interface AreaCounts {
 
 export interface LaneTrack {
   readonly lane: string;
-  /** The groups that vehicles on the lane may need. */
+  /** The signal groups that vehicles on the lane may need. */
   readonly groups: readonly string[];
-  /** Ordered from the stop line upstream. */
+  /** The vehicles on the lane, ordered from the stop line upstream. */
   readonly cars: readonly TrackedVehicle[];
-  /** Vehicles on a stretch that leads to this lane and to others. */
+  /** Vehicles in a detection zone that feeds both this lane and other lanes. */
   readonly behind: readonly TrackedVehicle[];
-  /** Whether the first vehicle stands. */
+  /** True if the first vehicle is stopped. */
   readonly stands: boolean;
-  /** How long the first vehicle has stood at a green of its lane. In seconds. */
+  /** Time for which the first vehicle has been stopped during a green of its lane, in seconds. */
   readonly idleS: number;
-  /** How many vehicles arrived during the step. */
+  /** Number of vehicles that arrived during the step. */
   readonly came: number;
   /**
-   * Whether a vehicle that was counted in has not come to any stop line. It may have parked, or
-   * stand where no loop notices it.
+   * True if a vehicle that was counted in has not reached any stop line. It may have parked, or
+   * stopped where no loop detects it.
    */
   readonly isMissing?: boolean;
-  /** How long no vehicle has left, and how long no green or amber allowed it. In seconds. */
+  /** Time since the last departure, and time since the lane last had green or amber, in seconds. */
   readonly noDepartureS: number;
   readonly redS: number;
-  /** Whether the vehicle that left last had to yield, or may have had to. */
+  /** True if the last departing vehicle may have had to yield. */
   readonly yields: boolean;
-  /** How long a vehicle has stood on the upstream loop. In seconds. */
+  /** Time for which a vehicle has been stopped on the advance loop, in seconds. */
   readonly fullS: number;
-  /** The latest counts: on the stretch at the stop line, on the farthest one, and on all. */
+  /** Recent vehicle counts for the stop-line zone, the farthest zone and all zones together. */
   readonly counts: readonly AreaCounts[];
-  /**
-   * How many vehicles left for each of the groups, with older ones counting less, and how many left
-   * at all.
-   */
+  /** Departures per signal group with exponential decay, and the total number of departures. */
   readonly turns: readonly number[];
   readonly departed: number;
-  /** The first vehicle needs one of these groups, judged by what it has done so far. */
+  /** The signal groups that may serve the first vehicle, inferred from its behaviour so far. */
   readonly needs: readonly string[];
   /**
-   * The lane's unassigned fraction of a vehicle after arrivals were distributed: at most one
+   * Fractional vehicle left over for this lane after arrivals were distributed. At most one
    * vehicle.
    */
   readonly credit: number;
-  /** How many vehicles passed the lane's upstream loop, with older ones counting less. */
+  /** Number of vehicles that passed the lane's advance loop, with exponential decay. */
   readonly passed: number;
 }
 
-/** What the readings of a lane do not contain. */
+/** Information about the lanes that is not part of the sensor readings. */
 export interface Surroundings {
   readonly lamps: Lamps;
-  /** The speed of an unhindered vehicle on a lane. In m/s. */
+  /** Returns the free-flow speed of a lane in m/s. */
   readonly speedOf: (lane: string) => number;
-  /** The approach that a lane belongs to; undefined where the district file does not say. */
+  /**
+   * Returns the approach that a lane belongs to, or undefined if the district file does not specify
+   * it.
+   */
   readonly approachOf: (lane: string) => string | undefined;
 }
 
-/** A lane, its state before the step, and the circumstances of the step. */
+/** The input for tracking one lane over one step, including the lane's previous state. */
 export interface LaneStep extends Surroundings {
   readonly lane: string;
   readonly groups: readonly string[];
@@ -92,37 +94,40 @@ export interface LaneStep extends Surroundings {
 }
 
 /**
- * A first vehicle that stands at a green of its lane for this long waits for another green. In
- * seconds.
+ * If the first vehicle stays stopped for this many seconds during a green of its lane, it is
+ * assumed to need a different signal group.
  */
 const OTHER_GREEN_S = 4;
 /**
- * A vehicle that stands this near to the stop line is in the queue, and its remaining way does not
- * count. In metres.
+ * A vehicle stopped within this distance of the stop line is treated as queued, with no remaining
+ * travel time. In metres.
  */
 export const QUEUE_M = 60;
-/** The length of lane that a standing vehicle takes. In metres. */
+/** Length of lane that a stopped vehicle occupies, in metres. */
 export const VEHICLE_SPACE_M = 7.5;
-/** After this long without a departure the stop line is at rest. In seconds. */
+/** Time without a departure after which a lane is considered not to be discharging, in seconds. */
 export const NO_DEPARTURE_S = 3;
 /**
- * After this long a vehicle that left the stop line is out of the junction: one that need not
- * yield, and one that may have had to wait inside. In seconds.
+ * Time that a vehicle needs to clear the intersection after crossing the stop line, in seconds: for
+ * a protected movement, and for a permissive movement that may wait inside.
  */
 const PASSED_S = 1;
 const YIELDED_S = 5;
-/** After this long a departure counts for a third of what it did. In seconds. */
+/**
+ * Time constant of the exponential decay of departure counts, in seconds. After this time a
+ * departure has about one third of its weight.
+ */
 export const TURNS_S = 600;
 export const CARS_MAX = 100;
 
 /**
- * Whether a vehicle from this lane may stand inside the junction: one that has to yield may have to
- * wait there, until its lane has red.
+ * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
+ * wait there until its lane turns red.
  *
- * Those behind it are held up too, and crossing traffic can lock them in, which no loop shows. *Not
- * taken:* waiting for them after red too, which made the mean delay of cologne8 27 s instead of 20;
- * a planner that expects such a change to take three seconds more, which made five made towns of five
- * worse, by 8 to 29 %.
+ * Vehicles behind it are also blocked, and cross traffic can trap them, which loops cannot detect.
+ * Rejected alternatives: also waiting for these vehicles after red, which raised the mean delay in
+ * cologne8 from 20 s to 27 s; and letting the planner add three seconds to such a stage change,
+ * which was 8 to 29 % worse in all five generated districts tested.
  */
 export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
   noDepartureS < (yields ? YIELDED_S : PASSED_S);
@@ -147,11 +152,11 @@ export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => 
   departed: 0,
 });
 
-/** The vehicles one step later, if nothing holds them up. */
+/** Advances the vehicles by one step at free-flow speed. */
 export const driveFreely = (cars: readonly TrackedVehicle[], stepS: number): TrackedVehicle[] =>
   cars.map(({ etaS, waitedS }) => ({ etaS: etaS - stepS, waitedS }));
 
-/** Completes the state of a lane after a step. */
+/** Computes the derived fields of a lane's state at the end of a step. */
 export const finishStep = (
   told: LaneStep,
   now: Pick<LaneTrack, 'cars' | 'stands' | 'came'> & Partial<LaneTrack> & { left: number },
@@ -162,8 +167,8 @@ export const finishStep = (
   const isIdle = now.stands && left === 0 && isOpen;
   const idleS = isIdle ? was.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
-  // A vehicle that does not go at a green of its lane waits for another green or for a gap; at all
-  // its greens, it waits for room ahead.
+  // A vehicle that does not move during a green of its lane is waiting for another green or for a
+  // gap. If all of the lane's signal groups are green, it is blocked downstream.
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : was.needs;
   return {
     ...was,
@@ -188,8 +193,9 @@ export const finishStep = (
 };
 
 /**
- * Learns which way departed vehicles turned from the lamps at the time. Where those allow several
- * groups, a protected green is preferred, and then the usual shares apply.
+ * Updates the turning counts by inferring each departed vehicle's movement from the signal states.
+ * If several signal groups are possible, protected greens are preferred, and the departure is split
+ * by the existing turning proportions.
  */
 const learnTurns = ({ groups, was, stepS, lamps }: LaneStep, left: number): number[] => {
   const turns = was.turns.map((count) => count * (1 - stepS / TURNS_S));
@@ -208,13 +214,13 @@ const learnTurns = ({ groups, was, stepS, lamps }: LaneStep, left: number): numb
   return turns;
 };
 
-/** The share of the lane's vehicles that need the group. */
+/** Returns the proportion of the lane's vehicles that need the given signal group. */
 export const turnShare = ({ groups, turns }: LaneTrack, group: string): number => {
   const total = turns.reduce((sum, count) => sum + 1 + count, 0);
   return (1 + (turns[groups.indexOf(group)] ?? 0)) / total;
 };
 
-/** The group that the `k`th vehicle on the lane is assigned to. */
+/** Returns the signal group assigned to the `k`th vehicle on the lane. */
 export const turnOf = (track: LaneTrack, k: number): string => {
   let left = evenSpread(track.departed + k);
   for (const group of track.groups) {
@@ -224,26 +230,26 @@ export const turnOf = (track: LaneTrack, k: number): string => {
   return track.groups.at(-1) ?? '';
 };
 
-/** What part of some vehicles a lane gets. */
+/** A lane's share when vehicles are distributed over several lanes. */
 export interface LaneShare {
   readonly lane: string;
-  /** Its part in proportion to those of the others. */
+  /** Weight of the lane relative to the other lanes. */
   readonly worth: number;
 }
 
-/** A lane's part in proportion to the vehicles that left it of late. */
+/** Returns a lane's share, weighted by its recent departures. */
 export const shareOf = ({ lane, was }: Pick<LaneStep, 'lane' | 'was'>): LaneShare => ({
   lane,
   worth: departuresOf(was) + 1,
 });
 
-/** The number of vehicles that left the lane of late. */
+/** Returns the number of recent departures from the lane. */
 export const departuresOf = ({ turns }: Pick<LaneTrack, 'turns'>): number =>
   turns.reduce((sum, count) => sum + count, 0);
 
 /**
- * Distributes `count` vehicles to lanes one by one. `credits` are the lanes' unassigned fractions
- * of earlier vehicles.
+ * Distributes `count` vehicles over lanes one at a time. `credits` holds each lane's fractional
+ * remainder from earlier distributions.
  */
 export const distribute = (
   shares: readonly LaneShare[],
@@ -266,9 +272,11 @@ export const distribute = (
   return { to, credits: left };
 };
 
-/** The step of a Weyl sequence by the golden ratio. */
+/** Increment of a Weyl sequence based on the golden ratio. */
 const GOLDEN_STEP = 0.618_033_988_75;
 
-/** The `k`th number of a low-discrepancy sequence from 0 to 1: any few that follow each other are
- *  spread evenly, so that each choice gets its share without a random draw. */
+/**
+ * Returns the `k`th value of a low-discrepancy sequence between 0 and 1. Consecutive values are
+ * evenly spread, so each choice receives its share without random numbers.
+ */
 export const evenSpread = (k: number): number => (k * GOLDEN_STEP) % 1;

@@ -1,13 +1,13 @@
 /**
- * Tracks the vehicles on each lane where induction loops count them: one at the stop line counts
- * them out, and one upstream counts them in. Pure helper functions for `lane-counts.ts`.
+ * Tracks the vehicles on each lane from induction loop counts. An advance loop counts vehicles in,
+ * and a stop-line loop counts them out. Pure helper functions for `lane-counts.ts`.
  *
- * Vehicles change lanes between the two, so the lanes of an approach are one account. In SUMO's
- * Cologne all vehicles of an approach enter by one lane and leave by two: with an account for each
- * lane, half of the queue was unknown. Each lane gets as many vehicles as left it of late, its own
- * first. What turns out wrong is corrected: a vehicle that leaves one lane and was expected on
- * another is taken from there, and one that never came to its stop line is assigned to a lane where
- * somebody stands.
+ * Vehicles change lanes between the two loops, so the counts are balanced per approach. In SUMO's
+ * Cologne scenario, all vehicles of one approach enter on one lane and leave on two, and per-lane
+ * counts missed half of the queue. Each lane receives arrivals in proportion to its recent
+ * departures, starting with the vehicles from its own advance loop. Wrong assignments are corrected
+ * later. A vehicle that departs from an unexpected lane is removed from the lane it was assigned
+ * to. A vehicle that never reaches its stop line is reassigned to a lane with a stopped vehicle.
  */
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
@@ -25,10 +25,13 @@ import {
   VEHICLE_SPACE_M,
 } from './lane-track.ts';
 
-/** Until clearly more vehicles than this have passed a loop, they are not assumed to change lanes. */
+/**
+ * Pseudo-count that damps the estimated lane-change rate until clearly more than this many vehicles
+ * have passed a loop.
+ */
 const CERTAIN_AFTER = 5;
 
-/** The tracks of all lanes after a step, in their order. */
+/** Returns the tracks of all lanes after one step, in the order of `steps`. */
 export const trackByLoops = (
   steps: readonly LaneStep[],
   loops: readonly LoopReading[],
@@ -41,7 +44,10 @@ export const trackByLoops = (
   return steps.flatMap(({ lane }) => found.get(lane) ?? []);
 };
 
-/** Lanes between which vehicles change: those of one approach, and those behind the same loop. */
+/**
+ * Groups the lanes between which vehicles can change: lanes of the same approach, and lanes that
+ * share an advance loop.
+ */
 const approachesOf = (
   steps: readonly LaneStep[],
   advances: readonly LoopReading[],
@@ -59,14 +65,17 @@ const approachesOf = (
   return approaches;
 };
 
-/** How many vehicles came to each lane of an approach, and what is remembered of it. */
+/**
+ * The arrivals assigned to each lane of an approach, and the counters that carry over to the next
+ * step.
+ */
 interface Arrivals {
   readonly came: ReadonlyMap<string, number>;
   readonly credits: ReadonlyMap<string, number>;
   readonly passed: ReadonlyMap<string, number>;
 }
 
-/** Assigns the vehicles that passed the upstream loops of an approach to its lanes. */
+/** Assigns the vehicles that passed the advance loops of an approach to its lanes. */
 const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReading[]): Arrivals => {
   const books = advances.flatMap((loop) => {
     const own = lanes.filter(({ lane }) => loop.lanes.includes(lane));
@@ -94,7 +103,10 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
   return { came, credits, passed: new Map(passed) };
 };
 
-/** Divides a part among the lanes of several loops by what these lack, and then by departures. */
+/**
+ * Divides `part` among several loops in proportion to their deficits, and then among each loop's
+ * lanes in proportion to their departures.
+ */
 const partsOf = (
   part: number,
   loops: readonly { readonly own: readonly LaneStep[]; readonly lack: number }[],
@@ -130,7 +142,7 @@ const trackApproach = (
   }));
 };
 
-/** The vehicles of each lane after those are moved that turned out to be on another one. */
+/** Returns the vehicles of each lane after correcting wrong lane assignments. */
 const settle = (accounts: readonly LoopAccount[]): ReadonlyMap<string, TrackedVehicle[]> => {
   const cars = new Map(accounts.map(({ track }) => [track.lane, [...track.cars]]));
   const missing = accounts.reduce((sum, one) => sum + one.missing, 0);
@@ -150,27 +162,36 @@ const settle = (accounts: readonly LoopAccount[]): ReadonlyMap<string, TrackedVe
   return cars;
 };
 
-/** A vehicle that covers a loop for this part of a step stands on it. */
+/** Loop occupancy at or above which a vehicle is considered stopped on the loop. */
 export const COVERED_OCCUPANCY = 0.95;
 /**
- * When no vehicle has left or stood at the stop line for this long, none is waiting there. In
+ * A lane is considered to have no queue once its stop-line loop has been unoccupied for this many
  * seconds.
  */
 const EMPTY_S = 3;
-/** A vehicle that stands this long on the upstream loop is in a queue. In seconds. */
+/**
+ * A vehicle that is stopped on the advance loop for this many seconds indicates that the queue
+ * reaches the loop.
+ */
 const FULL_S = 3;
 
 interface LoopAccount {
   readonly track: LaneTrack;
-  /** Vehicles that were counted for this lane and never arrived: they must be on another lane. */
+  /**
+   * Number of vehicles that were assigned to this lane but never arrived, and so must be on another
+   * lane.
+   */
   readonly missing: number;
-  /** Vehicles that left this lane and were counted for another one. */
+  /** Number of vehicles that departed from this lane but were assigned to another lane. */
   readonly excess: number;
-  /** How many vehicles have room between the loops. */
+  /** Number of vehicles that fit between the advance loop and the stop line. */
   readonly room: number;
 }
 
-/** `came`: how many of the vehicles that passed the upstream loop are assigned to this lane. */
+/**
+ * Tracks one lane from its loops. `arrived` is the number of vehicles from the advance loops that
+ * are assigned to this lane.
+ */
 const trackLoopLane = (
   told: LaneStep,
   loops: readonly LoopReading[],

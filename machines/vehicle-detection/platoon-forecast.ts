@@ -1,18 +1,19 @@
 /**
- * Forecasts of platoons between neighbouring intersections, so that a node knows of vehicles before
- * its own sensors see them (as in SURTRAC: Xie et al. 2012, *Schedule-driven coordination for
- * real-time traffic network control*). Pure helper functions for `arrivals.ts`.
+ * Forecasts platoons between neighbouring intersections, so that a node can anticipate vehicles
+ * before its own sensors detect them (as in SURTRAC: Xie et al. 2012, *Schedule-driven coordination
+ * for real-time traffic network control*). Pure helper functions for `arrivals.ts`.
  *
- * A wrong forecast does harm: vehicles park, turn elsewhere, or come from side streets. So only
- * that share of the announced vehicles is expected that really arrived of late, none before the
- * share is known, and only those that sensors will see soon. The planner uses them only while no
- * vehicle is in sight that could lose by it.
+ * Forecasts can be wrong, because vehicles park, turn off or enter from side streets, and a wrong
+ * forecast increases delay. The announced vehicles are therefore scaled by the fraction that
+ * recently arrived. No vehicles are forecast until that fraction is known, and only vehicles that
+ * will soon be in sensor range are included. The planner uses them only while there is no detected
+ * vehicle that they could delay.
  *
- * Rejected: planning with forecast vehicles as with seen ones. In SUMO (amber 3 s, seed 1, all
- * vehicles sensed) the mean delay rose in cologne3 from 19.2 to 22.5 s, in cologne8 from 18.4 to
- * 19.3 s and in ingolstadt7 from 25.4 to 26.0 s. Wrong forecasts are not the cause: sensors that
- * see 350 m give 19.4, 19.7 and 25.5 s. Beyond some fifteen seconds the planner's greedy completion
- * of a plan says more about itself than about the street.
+ * Rejected alternative: treating forecast vehicles like detected ones. In SUMO (amber 3 s, seed 1,
+ * all vehicles detected), the mean delay rose from 19.2 to 22.5 s in cologne3, from 18.4 to 19.3 s
+ * in cologne8 and from 25.4 to 26.0 s in ingolstadt7. Forecast errors are not the cause: sensors
+ * with a range of 350 m give 19.4, 19.7 and 25.5 s. Beyond about fifteen seconds, artefacts of the
+ * planner's greedy rollout outweigh the traffic information.
  */
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -23,19 +24,22 @@ import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { evenSpread } from './lane-track.ts';
 import { FREE_SPEED_SHARE, type TrafficEstimate } from './traffic-estimate.ts';
 
-/** The vehicles that one neighbour has announced for the street to this intersection. */
+/** The vehicles that one neighbour has announced on the link to this intersection. */
 export interface Platoon {
   readonly from: string;
-  /** When each vehicle leaves or left the neighbour, in order. In milliseconds. */
+  /** Past and predicted departure times at the neighbour, in ascending order, in milliseconds. */
   readonly departMs: readonly number[];
-  /** Mean departures per second over the last minutes, and how many steps the mean covers. */
+  /**
+   * Mean departures per second over the last few minutes, and the number of steps that the mean
+   * covers.
+   */
   readonly perS: number;
   readonly steps: number;
-  /** How many vehicles have left so far. */
+  /** Total number of vehicles that have departed from the neighbour. */
   readonly departed: number;
 }
 
-/** An intersection with the links to it and from it. */
+/** An intersection with its inbound and outbound links. */
 export interface Street {
   readonly intersection: Intersection;
   readonly links: readonly Link[];
@@ -43,16 +47,25 @@ export interface Street {
 
 export type Forecast = Extract<Message, { type: 'arrivals.forecast' }>;
 
-/** Vehicles that sensors will see within this time are passed on to the planner. In seconds. */
+/**
+ * Forecast vehicles are passed to the planner if they will enter sensor range within this many
+ * seconds.
+ */
 const AHEAD_S = 10;
-/** Averages cover at most this many steps, and are not used before `STEPS_MIN`. */
+/** Maximum averaging window in steps. An average is not used until it covers `STEPS_MIN` steps. */
 const STEPS_MAX = 600;
 const STEPS_MIN = 120;
-/** A vehicle that left this long ago has arrived or never will. In milliseconds. */
+/**
+ * Age at which a departure is discarded, because the vehicle has either arrived or never will. In
+ * milliseconds.
+ */
 const FORGET_MS = 180_000;
 const DEPARTURES_MAX = 100;
 
-/** The departures towards each neighbour that the present greens allow, for the broadcast. */
+/**
+ * Predicts the departures towards each neighbour during the current greens, for the broadcast to
+ * neighbours.
+ */
 export const forecastDepartures = (
   { intersection: { id }, links }: Street,
   { expected, lamps }: { expected: Pick<TrafficEstimate, 'lanes'>; lamps: Lamps },
@@ -81,8 +94,8 @@ export const forecastDepartures = (
 };
 
 /**
- * The platoons after a neighbour's message. It replaces that neighbour's earlier forecast, but not
- * the departures that have already happened.
+ * Applies a neighbour's forecast to the platoons. It replaces that neighbour's previous forecast
+ * but keeps the departures that have already occurred.
  */
 export const applyForecast = (
   platoons: readonly Platoon[],
@@ -100,7 +113,7 @@ export const applyForecast = (
   return [...platoons.filter((one) => one.from !== from), { ...was, departMs }];
 };
 
-/** The platoons one step later. */
+/** Advances the platoons by one step. */
 export const advancePlatoons = (
   platoons: readonly Platoon[],
   { at, stepS }: { at: number; stepS: number },
@@ -113,7 +126,10 @@ export const advancePlatoons = (
     return { ...platoon, departMs, perS, steps, departed: platoon.departed + left };
   });
 
-/** The vehicles that are on their way and cannot be seen yet, by lane as in `arrivals.expected`. */
+/**
+ * Returns the approaching vehicles that are not yet in sensor range, grouped by lane as in
+ * `arrivals.expected`.
+ */
 export const expectedFromNeighbours = (
   platoons: readonly Platoon[],
   { intersection, links }: Street,
@@ -131,7 +147,8 @@ export const expectedFromNeighbours = (
     const left = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
       const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
-      // A vehicle keeps its number for as long as it is on its way.
+      // The sample depends on the vehicle's sequence number, so it stays the same while the vehicle
+      // approaches.
       const lot = evenSpread(departed - left + k);
       if (etaS <= seenS || etaS > seenS + AHEAD_S || lot >= part) return;
       const group = groupAtShare(ends, (lot / part) * comePerS);
@@ -145,14 +162,14 @@ export const expectedFromNeighbours = (
   return [...lanes.values()].sort((a, b) => (a.lane < b.lane ? -1 : 1));
 };
 
-/** How far upstream these sensors see. In metres. */
+/** Returns the upstream detection range of the sensors, in metres. */
 const sensorRangeM = ({ readings }: Read): number =>
   readings.reduce((most, one) => {
     if (one.kind === 'vehicle') return most;
     return Math.max(most, one.kind === 'loop' ? one.distanceM : one.farM);
   }, 0) || SENSED_M_MAX;
 
-/** The group whose share of the total flow contains the value `within`. */
+/** Returns the signal group whose interval in the cumulative flow contains `position`. */
 const groupAtShare = (ends: TrafficEstimate['flows'], within: number): string => {
   let left = within;
   for (const { group, perS } of ends) {
@@ -162,7 +179,7 @@ const groupAtShare = (ends: TrafficEstimate['flows'], within: number): string =>
   return ends.at(-1)?.group ?? '';
 };
 
-/** Of the lanes that serve the group, the one with the fewest vehicles on their way. */
+/** Returns the lane of the signal group that has the fewest forecast vehicles. */
 const laneOf = (
   { groups }: Intersection,
   group: string,

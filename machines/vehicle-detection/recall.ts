@@ -1,26 +1,26 @@
 /**
- * Recall: a call that is placed without a vehicle or pedestrian (NEMA; in NTCIP 1202 `phaseOptions`
- * minimum, maximum and pedestrian recall). The district file may ask for it, and a failed sensor
- * causes it, because arrivals are then unknown. Pure helper functions for `arrivals.ts` and
- * `signal-control/actuation.ts`.
+ * Implements recall: a call that is placed without a detected vehicle or pedestrian (NEMA; minimum,
+ * maximum and pedestrian recall in `phaseOptions` of NTCIP 1202). Recall is either configured in
+ * the district file or caused by a failed sensor, which leaves the arrivals unknown. Pure helper
+ * functions for `arrivals.ts` and `signal-control/actuation.ts`.
  *
- * A group on recall gets one virtual vehicle that has waited since the group's last green. So every
- * control that uses sensors serves the group, with its minimum green when no real vehicle comes. On
- * maximum recall no gap ends its green either. Adaptive control does not look at gaps, and treats
- * maximum recall as minimum recall.
+ * A signal group on recall gets one virtual vehicle that has been waiting since the group's last
+ * green. Every sensor control mode therefore serves the group, for its minimum green if no real
+ * vehicle arrives. On maximum recall, the green also does not gap out. Adaptive control does not
+ * use gaps and treats maximum recall as minimum recall.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
 /**
- * One virtual vehicle for each group on recall that is not lit. It has waited for as long as the
- * group has been dark.
+ * Returns one virtual vehicle for each signal group that is on recall and red. The vehicle's
+ * waiting time equals the group's red time.
  */
 export const recallVehicles = (
   { groups }: Pick<Intersection, 'groups'>,
   known: readonly GroupState[],
-  /** Groups that have a lane without a working sensor. */
+  /** Signal groups that have a lane without a working sensor. */
   unsensed: readonly string[],
 ): TrafficEstimate['lanes'] => {
   const asked = groups.filter(({ recall }) => recall).map(({ id }) => id);
@@ -32,7 +32,7 @@ export const recallVehicles = (
     }));
 };
 
-/** Whether gaps must not end the green of this stage. */
+/** True if the stage has a signal group on maximum recall, so that its green must not gap out. */
 export const isHeldToMaximum = ({ groups }: Intersection, stage: Stage): boolean => {
   const lit = litBy(stage);
   return groups.some(({ id, recall }) => recall === 'maximum' && lit.includes(id));

@@ -1,20 +1,21 @@
 /**
- * Finds failed sensors by the diagnostics of vehicle detectors in NTCIP 1202
- * (`vehicleDetectorNoActivity`, `…MaxPresence`, `…ErraticCounts`), and removes their readings.
- * Arrivals there are then unknown, so the groups of the affected lanes are put on recall
+ * Detects failed sensors with the vehicle detector diagnostics of NTCIP 1202
+ * (`vehicleDetectorNoActivity`, `…MaxPresence`, `…ErraticCounts`) and removes their readings.
+ * Arrivals on the affected lanes are then unknown, so their signal groups are put on recall
  * (`recall.ts`). Pure helper functions for `arrivals.ts`.
  *
- * No fixed time fits both a main street and a lane that ten drivers use in an hour. So each sensor
- * is measured by its own past: it has failed when it is inactive for five times its longest pause,
- * once twenty pauses were seen, and for at least five minutes. (If vehicles arrived independently,
- * one pause in 60 million would be so long: the longest of twenty is 3.6 times the mean.) The mean
- * pause would not do: within a platoon pauses are short, and between two platoons long. With it
- * loops failed eight times in an hour of SUMO's ingolstadt7; with the longest pause three times,
- * when no vehicle came for more than five minutes.
+ * No fixed inactivity threshold suits both a main street and a lane with ten vehicles per hour, so
+ * each sensor is compared with its own history. After twenty observed gaps, a sensor fails if it is
+ * inactive for five times its longest gap and for at least five minutes. (With independent
+ * arrivals, one gap in 60 million would be that long, because the longest of twenty gaps is 3.6
+ * times the mean.) The mean gap is unsuitable, because gaps are short within a platoon and long
+ * between platoons. In one hour of SUMO's ingolstadt7 scenario, a threshold based on the mean gap
+ * reported eight loop failures. The longest gap reported three, each after more than five minutes
+ * without a vehicle.
  *
- * A false alarm costs a green that no vehicle uses; a missed failure makes a driver wait. Readings
- * of another sensor are not put in place of the missing ones: nobody would see that they are a
- * guess.
+ * A false alarm costs an unused green, whereas a missed failure leaves a driver waiting. Missing
+ * readings are not substituted from another sensor, because the substitutes would be
+ * indistinguishable from measurements.
  */
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
@@ -28,60 +29,66 @@ import {
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { COVERED_OCCUPANCY } from './loop-counts.ts';
 
-/** The state of one sensor. Times are in seconds. */
+/** The diagnostic state of one sensor. Times are in seconds. */
 export interface SensorState {
   readonly sensor: string;
-  /** The lanes on which vehicles are not detected while this sensor has failed. */
+  /** The lanes that lose vehicle detection while this sensor is faulty. */
   readonly lanes: readonly string[];
   readonly groups: readonly string[];
   readonly fault: SensorFault | null;
-  /** How long the sensor has been inactive, and its longest inactivity, slowly forgotten. */
+  /** The sensor's current inactive time, and its longest inactive time, which decays slowly. */
   readonly idleS: number;
   readonly longestIdleS: number;
   readonly pauses: number;
-  /** How long the sensor has been covered without a break, and how much of that was at green. */
+  /**
+   * Duration of the sensor's current continuous occupancy, and the part of it that was during
+   * green.
+   */
   readonly coveredS: number;
   readonly coveredLitS: number;
-  /** How long it has not been covered. */
+  /** Time since the sensor was last continuously occupied. */
   readonly clearS: number;
-  /** How many implausible readings it sent of late. */
+  /** Number of recent implausible readings. */
   readonly implausible: number;
 }
 
 /**
- * An inactivity counts as a failure only beyond this time, and beyond `IDLE_TIMES` its longest
- * pause of at least `PAUSES_MIN`.
+ * Inactivity is a fault only if it exceeds both this time and `IDLE_FACTOR` times the longest gap,
+ * and only after `PAUSES_MIN` gaps have been observed.
  */
 const IDLE_S_MIN = 300;
 const IDLE_TIMES = 5;
 const PAUSES_MIN = 20;
-/** The part of the longest pause that is kept at each further pause. */
+/** Decay factor applied to the longest gap each time a new gap ends. */
 const KEPT = 0.995;
-/** No queue stands on a loop for this long, with this much of it at green. In seconds. */
+/**
+ * Maximum presence: no real queue occupies a loop for this long in total and for this long during
+ * green. In seconds.
+ */
 const COVERED_S_MAX = 300;
 const COVERED_LIT_S_MAX = 60;
-/** A covered sensor is trusted again after it was free for this long. In seconds. */
+/** A sensor with a maximum presence fault recovers after being unoccupied for this many seconds. */
 const CLEAR_S = 10;
 /**
- * This many implausible readings make a sensor erratic; each is forgotten after `IMPLAUSIBLE_S`
- * seconds.
+ * Number of implausible readings that marks a sensor as erratic. The count decreases by one every
+ * `IMPLAUSIBLE_DECAY_S` seconds.
  */
 const IMPLAUSIBLE_MAX = 3;
 const IMPLAUSIBLE_S = 60;
 /**
- * No lane lets more vehicles pass in a second, and no vehicle takes less room (two motorcycles side
- * by side). In metres.
+ * Plausibility limits: the maximum vehicles per second on one lane, and the minimum lane length per
+ * vehicle in metres (two motorcycles side by side).
  */
 const PASSED_PER_S_MAX = 1.5;
 const CAR_M_MIN = 1.5;
-/** Counts may be off by this much, because they are not all taken at one instant. */
+/** Tolerance for vehicle counts, which are not all sampled at the same time. */
 const COUNT_SLACK = 2;
-/** In m/s: 288 km/h. */
+/** Maximum plausible speed in m/s (288 km/h). */
 const SPEED_MPS_MAX = 80;
-/** Further sensors are not watched. */
+/** Maximum number of monitored sensors. Additional sensors are not diagnosed. */
 const SENSORS_MAX = 500;
 
-/** What one sensor reported in a step. */
+/** Summary of one sensor's readings in one step. */
 interface SensorReport {
   readonly sensor: string;
   readonly lanes: readonly string[];
@@ -91,17 +98,17 @@ interface SensorReport {
   readonly isImplausible: boolean;
 }
 
-/** The readings of the sensors that work and are not forced, and the state of all sensors. */
+/** The state of all sensors, and the readings of the sensors that are neither faulty nor forced. */
 export interface Diagnosis {
   readonly sensors: readonly SensorState[];
   readonly read: Read;
-  /** Groups that have a lane without a working sensor. */
+  /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
-  /** Sensors that have failed or recovered in this step, for the journal. */
+  /** Sensors that failed or recovered in this step, for the journal. */
   readonly changed: readonly SensorState[];
 }
 
-/** Finds the sensors in whose place an order of people stands. */
+/** Selects the sensors that an operator has overridden. */
 type ForcedAmong = (sensors: readonly SensorState[]) => ReadonlySet<SensorState>;
 
 export const diagnoseSensors = (
@@ -121,7 +128,7 @@ export const diagnoseSensors = (
     sensors.sort((a, b) => (a.sensor < b.sensor ? -1 : 1));
     sensors.splice(SENSORS_MAX);
   }
-  // An implausible reading is dropped the first time, before the sensor counts as failed.
+  // An implausible reading is dropped immediately, even before the sensor is declared faulty.
   const isLeftOut = ({ sensor, fault }: SensorState) =>
     fault !== null || reports.get(sensor)?.isImplausible === true;
   const forced = forcedAmong(sensors);
@@ -160,7 +167,9 @@ const reportsOf = ({ sensing, stepS, readings, people = [] }: Read): SensorRepor
   return [...lanes, ...crossings];
 };
 
-/** A push button may be dead, or stuck. */
+/**
+ * Summarises a push button reading. A push button can fail by never activating or by sticking on.
+ */
 const peopleReport = ({ group, waiting }: PeopleReading): SensorReport => {
   const sensor = crossingSensor(group);
   const isActive = waiting > 0;
@@ -168,10 +177,13 @@ const peopleReport = ({ group, waiting }: PeopleReading): SensorReport => {
   return { ...named, isActive, isCovered: isActive, isImplausible: false };
 };
 
-/** The name of the push button or detector at a crossing. */
+/** Returns the sensor name of the push button or pedestrian detector at a crossing. */
 export const crossingSensor = (group: string): string => `${CROSSING_SENSOR_PREFIX}${group}`;
 
-/** When an advance loop fails, the lane is still run by its stop-line loop. */
+/**
+ * Summarises a loop reading. A failed advance loop disables no lane, because the stop-line loop
+ * still provides detection.
+ */
 const loopReport = (reading: LoopReading, stepS: number): SensorReport => {
   const { loop, place, lanes, groups, passed, occupancy } = reading;
   return {
@@ -196,14 +208,15 @@ const laneReport = ({
   lanes,
   groups,
   isActive: vehicles > 0,
-  // A standing queue is no fault: a camera that fails counts too many vehicles, or none.
+  // A stopped queue is not a maximum presence fault. A failed camera counts either too many
+  // vehicles or none.
   isCovered: false,
   isImplausible:
     queue > vehicles + COUNT_SLACK ||
     vehicles > ((farM - nearM) / CAR_M_MIN) * lanes.length + COUNT_SLACK,
 });
 
-/** Where vehicles are sensed one by one, each lane counts as one sensor. */
+/** Summarises the readings of individually tracked vehicles, treating each lane as one sensor. */
 const vehicleReports = (readings: readonly Reading[]): SensorReport[] => {
   const words = new Map<string, { groups: Set<string>; isImplausible: boolean }>();
   for (const reading of readings) {
@@ -220,7 +233,10 @@ const vehicleReports = (readings: readonly Reading[]): SensorReport[] => {
   });
 };
 
-/** All groups that were ever named. The array stays the same when none is new. */
+/**
+ * Returns the union of the known and newly reported signal groups. Returns the same array if no
+ * group is new.
+ */
 const joined = (known: readonly string[], more: readonly string[]): readonly string[] =>
   more.every((group) => known.includes(group)) ? known : [...new Set([...known, ...more])].sort();
 

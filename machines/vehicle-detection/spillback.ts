@@ -1,15 +1,15 @@
 /**
- * Spill-back: a queue that fills a street back to the intersection before it lets no vehicle leave
- * there, whatever is green. The node that sees the end of the queue reports the street as full, in
- * the message that carries its forecasts. The node that feeds the street then does not count on
- * greens that lead nowhere else, so that the time goes to other traffic. Pure helper functions for
- * `arrivals.ts`.
+ * Detects spillback: a queue that reaches back to the upstream intersection blocks departures
+ * there, even during green. The node that detects the queue reports the street as full in its
+ * forecast message. The upstream node then discounts greens that lead only into full streets and
+ * gives the time to other traffic. Pure helper functions for `arrivals.ts`.
  *
- * Whatever else blocks an exit shows when the first vehicle of a queue does not go at green.
- * Rejected: estimating the room on a street from the vehicles that were sent there, which is wrong
- * by all that park or turn off; and gating, where traffic counts less the longer the queue is that it
- * would join. In twelve full towns this made delays from 7 % shorter to 6 % longer, and no shorter on
- * the whole.
+ * Any other blocked exit is detected when the first vehicle of a queue does not move at green.
+ *
+ * Rejected alternatives: estimating the free storage of a street from the vehicles sent into it,
+ * which ignores vehicles that park or turn off; and gating, which weights traffic less the longer
+ * the downstream queue is. In twelve saturated generated districts, gating changed delay by between
+ * -7 % and +6 %, with no overall gain.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -18,26 +18,29 @@ import { VEHICLE_SPACE_M } from './lane-track.ts';
 import type { Street } from './platoon-forecast.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
-/** A neighbour to which the street is full, and until when the report is valid. */
+/** A full street to the neighbour `to`, and the expiry time of the report. */
 export interface FullStreet {
   readonly to: string;
   readonly untilMs: number;
 }
 
-/** The length of a street that lies inside the intersection. In metres. */
+/** Length of a link that lies inside the intersection and cannot store a queue, in metres. */
 const INSIDE_M = 20;
-/** A street counts as full when this part of it is taken. */
+/** Fraction of a street's storage capacity at which the street counts as full. */
 const FULL_SHARE = 0.9;
-/** A report comes every other second; two of them may be lost. In milliseconds. */
+/**
+ * Validity of a full-street report in milliseconds. Reports are sent every two seconds, so a single
+ * lost report causes no gap.
+ */
 const VALID_MS = 5_000;
 
-/** The neighbours from which no vehicle can come, because the street from there is full. */
+/** Returns the neighbours whose street to this intersection is full. */
 export const findFullStreets = (
   { intersection, links }: Street,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
 ): string[] => {
   const { id, groups } = intersection;
-  // Only standing vehicles count: a queue that has begun to move takes more room for each vehicle.
+  // Count only stopped vehicles, because a moving queue needs more space per vehicle.
   const standing = new Map(
     lanes.map(({ lane, vehicles }) => [lane, vehicles.filter(({ waitedS }) => waitedS > 0).length]),
   );
@@ -53,8 +56,9 @@ export const findFullStreets = (
 };
 
 /**
- * The groups that lead only into streets between junctions of the same intersection that are full
- * and have red at their end. Such streets are short, and no neighbour reports them.
+ * Returns the signal groups that lead only into full internal streets with a red signal at their
+ * end. Internal streets connect junctions of the same intersection. They are short, and no
+ * neighbour reports them.
  */
 export const groupsIntoFullInside = (
   { groups, lanes: described = [] }: Intersection,
@@ -89,7 +93,7 @@ export const groupsIntoFullInside = (
     .map(({ id }) => id);
 };
 
-/** The full streets after a neighbour's report. */
+/** Updates the list of full streets from a neighbour's report. */
 export const applyFullStreets = (
   known: readonly FullStreet[],
   { intersection, links }: Street,
@@ -101,7 +105,7 @@ export const applyFullStreets = (
   return [...others, { to: from, untilMs: at + VALID_MS }];
 };
 
-/** The groups that lead into full streets only. */
+/** Returns the signal groups that lead only into full streets. */
 export const blockedGroups = (
   known: readonly FullStreet[],
   { intersection: { id, groups }, links }: Street,

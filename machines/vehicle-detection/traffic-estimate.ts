@@ -1,7 +1,7 @@
 /**
- * Estimates the state of traffic from one step of sensor readings: when each vehicle could be at
- * the stop line, how long it has waited, which vehicles do not go at green, and which groups have
- * waited too long. Pure helper functions for `arrivals.ts`, which keeps the estimator's state
+ * Estimates the traffic state from one step of sensor readings: each vehicle's earliest arrival at
+ * the stop line and its waiting time, the vehicles that do not move at green, and the signal groups
+ * that are overdue. Pure helper functions for `arrivals.ts`, which stores the estimator state
  * between steps.
  */
 
@@ -12,16 +12,19 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { trackLanes } from './lane-counts.ts';
 import { type LaneTrack, mayBeInside, QUEUE_M, turnOf, turnShare } from './lane-track.ts';
 
-/** What the estimator keeps between steps. Lists are sorted by id. */
+/** The estimator state that carries over between steps. Lists are sorted by id. */
 export interface EstimatorState {
-  /** For vehicles that are sensed one by one: how long each has stood in all. In seconds. */
+  /** Total stopped time of each individually tracked vehicle, in seconds. */
   readonly waits: readonly Wait[];
-  /** The same of those that have stood inside the junction, until they are out. */
+  /**
+   * Stopped time of each vehicle that has stopped inside the intersection. An entry is removed when
+   * its vehicle exits.
+   */
   readonly waitsInside: readonly Wait[];
   readonly groups: readonly GroupState[];
-  /** For sensors that count vehicles without identifying them. */
+  /** Lane tracks for sensors that count vehicles without identifying them. */
   readonly lanes: readonly LaneTrack[];
-  /** How many steps the averages cover, at most `FLOW_STEPS_MAX`. */
+  /** Number of steps that the averages cover, at most `FLOW_STEPS_MAX`. */
   readonly steps: number;
 }
 
@@ -32,62 +35,74 @@ export interface Wait {
 
 export interface GroupState {
   readonly group: string;
-  /** How long the group has been green, and how long it has been dark. In seconds. */
+  /** Elapsed green time and elapsed red time of the signal group, in seconds. */
   readonly litS: number;
   readonly darkS: number;
-  /** How long its first vehicle has stood at red. In seconds. */
+  /** Time for which the signal group's first vehicle has been stopped at red, in seconds. */
   readonly heldS: number;
   /**
-   * For how much longer the group's vehicles are expected not to move: at any green, and at a green
-   * that yields. In seconds.
+   * Remaining time for which the signal group's vehicles are assumed not to move, in seconds: at
+   * any green (`stuckS`) and at a permissive green (`barredS`).
    */
   readonly stuckS: number;
   readonly barredS: number;
-  /** Whether a vehicle went missing before its lamps since they were last green. */
+  /**
+   * True if the sensors have lost track of a vehicle approaching this signal group since its last
+   * green.
+   */
   readonly isDoubted?: boolean;
-  /** Mean arrivals per second over the last minutes. */
+  /** Mean arrivals per second over the last few minutes. */
   readonly flow: number;
 }
 
 export type TrafficEstimate = Omit<FactAs<'arrivals.expected'>, 'at' | 'type'>;
 
-/** The speed limit where the district file gives none: 50 km/h. */
+/** Default speed limit (50 km/h), used if the district file specifies none. */
 const SPEED_MPS = 13.9;
-/** Unhindered vehicles drive at this part of the speed limit. */
+/** Free-flow speed as a fraction of the speed limit. */
 export const FREE_SPEED_SHARE = 0.95;
-/** The acceleration of a car that starts (SUMO's default). In m/s². */
+/** Acceleration of a car from rest in m/s² (SUMO's default). */
 const ACCELERATION_MPS2 = 2.6;
-/** A slower vehicle counts as standing. */
+/** Speed below which a vehicle counts as stopped. */
 const STANDING_MPS = 0.5;
-/** A vehicle this near is at the stop line. */
+/** Distance within which a vehicle counts as being at the stop line. */
 const AT_LINE_M = 2;
-/** If the first vehicle is this near, only the lamps can hold it up. */
+/**
+ * If the first vehicle is within this distance of the stop line, only the signal can be holding it.
+ */
 const FIRST_M = 12;
-/** A slower vehicle inside the junction blocks those that come next. */
+/** Speed below which a vehicle inside the intersection blocks the traffic of the next stage. */
 const INSIDE_MPS = 2;
 /**
- * One that has stood inside for this long is part of a jam, and blocks them up to a higher speed:
- * otherwise those that follow it lock each other. With this, 50 runs of cologne1 had no such lock
- * instead of 3. *Not taken:* the same for all that stood, or until they are out. It costs time where
- * vehicles turn through gaps.
+ * A vehicle that has been stopped inside the intersection for this long is part of a jam, and
+ * counts as blocking up to a higher speed. Otherwise the following vehicles cause gridlock. This
+ * rule reduced gridlocks in 50 runs of cologne1 from 3 to 0. Rejected alternatives: applying the
+ * rule to every vehicle that has stopped, or until the vehicle exits. Both lose time where vehicles
+ * turn through gaps.
  */
 const JAMMED_AFTER_S = 10;
 const JAMMED_MPS = 4;
-/** A first vehicle that has stood at green for this long will not go soon. */
+/**
+ * If the first vehicle is still stopped after this much green time, it is assumed to be blocked.
+ */
 const STUCK_AFTER_S = 6;
 /**
- * For how long such a vehicle is not counted on: at a green that yields, and at one that does not.
+ * Time for which a blocked vehicle is assumed not to move: at a permissive green, and at a
+ * protected green.
  */
 const BARRED_S = 20;
 const STUCK_S = 8;
-/** A first vehicle waits at most this long before its group is served at any cost. */
+/**
+ * Maximum wait of the first vehicle at red before its signal group becomes overdue and must be
+ * served next.
+ */
 export const HELD_S_MAX = 120;
-/** Flows are averaged over this many steps. */
+/** Averaging window for flows, in steps. */
 const FLOW_STEPS_MAX = 600;
 /**
- * A group without sensors, or on recall, stays dark for at most this long: somebody may be waiting
- * there. Nobody waits longer at a crossing where people are sensed. The same holds where a vehicle
- * went missing.
+ * Maximum red time of a signal group that may have undetected demand: one without sensors, on
+ * recall, or with a missing vehicle. It is also the maximum wait at a crossing with pedestrian
+ * detection.
  */
 export const DARK_S_MAX = 90;
 
@@ -111,7 +126,7 @@ export const initialEstimatorState = ({
   steps: 0,
 });
 
-/** The next state of the estimator, and the estimate for this step. */
+/** Returns the next estimator state and the traffic estimate for this step. */
 export const estimateTraffic = (
   intersection: Intersection,
   before: EstimatorState,
@@ -158,24 +173,27 @@ export const estimateTraffic = (
   };
 };
 
-/** The first vehicle of a lane, seen from a group that it may need. */
+/** The first vehicle on a lane, recorded for each signal group that it may need. */
 interface FirstVehicle {
   readonly stands: boolean;
-  /** Whether nothing but the lamps is ahead of it. */
+  /** True if no other vehicle can be between this vehicle and the stop line. */
   readonly isNear: boolean;
 }
 
-/** People who stand at a crossing at green may wait for somebody, and hold up nobody. */
+/**
+ * Pedestrians who remain at a crossing during green may be waiting for a companion, so they do not
+ * mark the signal group as blocked.
+ */
 const WAITING_PEOPLE: FirstVehicle = { stands: true, isNear: false };
 
-/** What a step of readings shows, whatever the kind of sensor. */
+/** The observations from one step of readings, independent of the sensor type. */
 interface StepObservation {
   readonly waits: EstimatorState['waits'];
   readonly waitsInside: EstimatorState['waitsInside'];
   readonly tracks: EstimatorState['lanes'];
   readonly lanes: TrafficEstimate['lanes'];
   readonly firsts: ReadonlyMap<string, FirstVehicle>;
-  /** How many vehicles arrived for each group. */
+  /** Number of vehicles that arrived for each signal group. */
   readonly came: ReadonlyMap<string, number>;
   readonly inside: number;
 }
@@ -190,8 +208,8 @@ const observeVehicles = (
   const waited = new Map(before.waits.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
   const waits = near.map(({ vehicle, speedMps }) => ({
     vehicle,
-    // A vehicle that drives off keeps its waiting time, so that a queue that has begun to move is
-    // not cut off.
+    // A vehicle keeps its waiting time after it starts moving, so that the green is not cut off
+    // while its queue is discharging.
     waitedS: (waited.get(vehicle) ?? 0) + (speedMps < STANDING_MPS ? stepS : 0),
   }));
   const lanes: TrafficEstimate['lanes'] = [];
@@ -212,7 +230,10 @@ const observeVehicles = (
   return { waits, waitsInside, tracks: [], lanes, firsts, came, inside };
 };
 
-/** Who has stood inside the junction, and how many there are in the way of those that come next. */
+/**
+ * Updates the stopped times of vehicles inside the intersection, and counts the vehicles that block
+ * the next stage.
+ */
 const observeInside = (
   before: EstimatorState,
   vehicles: readonly VehicleReading[],
@@ -263,7 +284,7 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
       : 1
     : a.distanceM - b.distanceM || (a.vehicle < b.vehicle ? -1 : 1);
 
-/** When a vehicle reaches the stop line if nothing holds it up. In seconds. */
+/** Returns a vehicle's unimpeded travel time to the stop line, in seconds. */
 const etaOf = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number => {
   if (distanceM < AT_LINE_M) return 0;
   const isStanding = speedMps < STANDING_MPS;
@@ -294,7 +315,7 @@ const nextGroupState = (
   return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };
 };
 
-/** Groups that must be served at any cost, the longest wait first. */
+/** Returns the overdue signal groups, which must be served next, most overdue first. */
 const overdueGroups = (
   { groups: described }: Intersection,
   groups: readonly GroupState[],
