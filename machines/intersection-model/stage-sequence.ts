@@ -116,7 +116,7 @@ export interface Green {
   /**
    * End of a transit priority extension. Sensor control does not end the green before this time.
    */
-  readonly leastUntilMs?: number;
+  readonly extendedUntilMs?: number;
   /** Signal groups that already show amber and therefore cannot stay green into the next stage. */
   readonly ended?: readonly string[];
   /** Id of the plan that determined the end of this green. */
@@ -129,13 +129,13 @@ export interface Green {
    * For an ad hoc stage created for a call: the id of the stage whose position in the cycle it
    * takes.
    */
-  readonly turn?: string;
+  readonly cyclePosition?: string;
   /**
    * Index of the step in the intersection's own program, if that program is run exactly as timed.
    */
   readonly step?: number;
   /** True if cluster time was still unknown when the end of this green was decided. */
-  readonly isAdrift?: true;
+  readonly isUnsynchronised?: true;
   /**
    * Timeline of each signal group between the previous green and this one, if it differs from the
    * standard stage change. Times are relative to the end of the previous green.
@@ -145,11 +145,11 @@ export interface Green {
    * Extra time that the green needs beyond `untilMs` to satisfy the minimum greens of its signal
    * groups if no stage follows.
    */
-  readonly owedMs?: number;
+  readonly minGreenDeficitMs?: number;
 }
 
 /** Returns the end time of a green that no other stage follows. */
-const lastMs = ({ untilMs, owedMs = 0 }: Green): number => untilMs + owedMs;
+const lastMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number => untilMs + minGreenDeficitMs;
 
 /**
  * Builds a sequence that runs `current` (if any) to its end, then runs `next`, and ends with all

@@ -55,7 +55,7 @@ export const planNextStage = (told: TrafficView): Stage | null => {
   const overdue = overdueStage(crossroads, view);
   if (overdue !== undefined) return overdue === view.stage ? null : overdue;
   const next = bestPlan(crossroads, takeSnapshot(crossroads, view), now);
-  return next?.endS === 0 ? (crossroads.stages[next.place] as Stage) : null;
+  return next?.endS === 0 ? (crossroads.stages[next.stageIndex] as Stage) : null;
 };
 
 /**
@@ -88,8 +88,8 @@ export const planAhead = (told: TrafficView): PlannedGreen[] => {
   const next = bestPlan(crossroads, takeSnapshot(crossroads, view), now);
   const greens = [{ stage: view.stage, fromS: 0, untilS: next?.endS ?? HORIZON_S }];
   if (next) {
-    played(crossroads, next, Number.POSITIVE_INFINITY, (place, fromS, untilS) => {
-      greens.push({ stage: crossroads.stages[place] as Stage, fromS, untilS });
+    played(crossroads, next, Number.POSITIVE_INFINITY, (stageIndex, fromS, untilS) => {
+      greens.push({ stage: crossroads.stages[stageIndex] as Stage, fromS, untilS });
     });
   }
   return greens;
@@ -103,10 +103,10 @@ const bestPlan = (crossroads: StageTable, board: QueueSnapshot, now: number): Ne
   let bestCost = Number.POSITIVE_INFINITY;
   let best: Next | null = null;
   for (const endS of ENDS_S) {
-    const started = opening(board, now, endS);
-    for (const place of crossroads.choices) {
-      if (place === now) continue;
-      const next = { started, from: now, endS, place };
+    const baseRollout = opening(board, now, endS);
+    for (const stageIndex of crossroads.choices) {
+      if (stageIndex === now) continue;
+      const next = { baseRollout, from: now, endS, stageIndex };
       const cost = costOf(played(crossroads, next, bestCost), bestCost);
       if (cost >= bestCost - EPSILON) continue;
       bestCost = cost;
@@ -161,11 +161,11 @@ const opening = (board: QueueSnapshot, now: number, untilS: number): Discharge =
 };
 
 interface Next {
-  readonly started: Discharge;
+  readonly baseRollout: Discharge;
   /** Index of the stage that ends at `endS`. The stage at `stageIndex` follows it. */
   readonly from: number;
   readonly endS: number;
-  readonly place: number;
+  readonly stageIndex: number;
 }
 
 /**
@@ -176,21 +176,21 @@ const played = (
   crossroads: StageTable,
   next: Next,
   most: number,
-  visit?: (place: number, fromS: number, untilS: number) => void,
+  visit?: (stageIndex: number, fromS: number, untilS: number) => void,
 ): Discharge => {
   const { choices, changeS, minGreenS } = crossroads;
-  const course = next.started.fork();
-  let { from, endS, place } = next;
-  for (let k = 0; k < STAGES_MAX && endS < HORIZON_S && place >= 0; k += 1) {
-    const fromS = endS + (changeS[from]?.[place] ?? 0);
-    const { untilS } = course.clearing(place, fromS);
-    const end = Math.max(untilS, fromS + (minGreenS[place] ?? 0));
-    course.green(place, { fromS, untilS: end, kept: from, keptS: endS });
-    visit?.(place, fromS, end);
+  const course = next.baseRollout.fork();
+  let { from, endS, stageIndex } = next;
+  for (let k = 0; k < STAGES_MAX && endS < HORIZON_S && stageIndex >= 0; k += 1) {
+    const fromS = endS + (changeS[from]?.[stageIndex] ?? 0);
+    const { untilS } = course.clearing(stageIndex, fromS);
+    const end = Math.max(untilS, fromS + (minGreenS[stageIndex] ?? 0));
+    course.green(stageIndex, { fromS, untilS: end, kept: from, keptS: endS });
+    visit?.(stageIndex, fromS, end);
     if (course.lost > most) return course;
-    from = place;
+    from = stageIndex;
     endS = end;
-    place = -1;
+    stageIndex = -1;
     let bestRate = 0;
     for (const other of choices) {
       if (other === from) continue;
@@ -201,7 +201,7 @@ const played = (
       const rate = count / Math.max(STAGE_S_MIN, clearS - endS);
       if (rate <= bestRate) continue;
       bestRate = rate;
-      place = other;
+      stageIndex = other;
     }
   }
   course.busyS = Math.min(endS, HORIZON_S);

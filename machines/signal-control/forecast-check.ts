@@ -31,14 +31,14 @@ export interface ForecastCheck {
    */
   readonly forecasts: readonly { readonly atMs: number; readonly waiting: number }[];
   /** Number of recent wrong predictions minus the number of correct ones, never below zero. */
-  readonly surprises: number;
+  readonly mispredictions: number;
   /** Time until which the adaptive planner is disabled, or null before the first fallback. */
   readonly doubtUntilMs: number | null;
 }
 
 export const initialForecastCheck: ForecastCheck = {
   forecasts: [],
-  surprises: 0,
+  mispredictions: 0,
   doubtUntilMs: null,
 };
 
@@ -62,7 +62,7 @@ export const checkForecast = (
     .flatMap(({ vehicles }) => vehicles)
     .filter(({ waitedS }) => waitedS * 1000 >= at - due.atMs).length;
   const isSurprise = waiting > due.waiting * SURPRISE.factor + SURPRISE.more;
-  const surprises = Math.max(0, check.surprises + (isSurprise ? 1 : -1));
-  if (surprises < SURPRISES_MAX) return { ...check, forecasts, surprises };
-  return { forecasts: [], surprises: 0, doubtUntilMs: at + DOUBT_MS };
+  const mispredictions = Math.max(0, check.mispredictions + (isSurprise ? 1 : -1));
+  if (mispredictions < SURPRISES_MAX) return { ...check, forecasts, mispredictions };
+  return { forecasts: [], mispredictions: 0, doubtUntilMs: at + DOUBT_MS };
 };

@@ -103,7 +103,7 @@ const readProgram = (
       fromMs: span.fromMs,
       untilMs: span.untilMs,
       changeMs,
-      owedMs: computeMinGreenDeficitMs(intersection, runs, { span, cycleMs }),
+      minGreenDeficitMs: computeMinGreenDeficitMs(intersection, runs, { span, cycleMs }),
       ...(!isUsual(intersection, [from, to], { changeMs, change }) && { change }),
     };
   });
@@ -319,26 +319,26 @@ export interface Running {
 export const followingStep = (running: Running): Green => {
   const { own, offsetMs, now } = running;
   const { steps } = own;
-  if (offsetMs !== null && (!now || now.isAdrift)) return soonestInStep(running, offsetMs);
+  if (offsetMs !== null && (!now || now.isUnsynchronised)) return soonestInStep(running, offsetMs);
   const last = now ? placeOf(own, now) : -1;
-  const place = (last + 1) % steps.length;
-  const step = steps[place] as Step;
+  const index = (last + 1) % steps.length;
+  const step = steps[index] as Step;
   const isByProgram = now !== null && last >= 0 && isSame((steps[last] as Step).stage, now.stage);
-  const adrift = offsetMs === null && ({ isAdrift: true } as const);
+  const adrift = offsetMs === null && ({ isUnsynchronised: true } as const);
   if (!isByProgram) {
     const fromMs = startOf(running, step);
-    const untilMs = fromMs + lengthMs(running, { place, fromMs, isWhole: true });
-    return { stage: step.stage, fromMs, untilMs, step: place, ...adrift };
+    const untilMs = fromMs + lengthMs(running, { index, fromMs, startsAllGreens: true });
+    return { stage: step.stage, fromMs, untilMs, step: index, ...adrift };
   }
   const fromMs = now.untilMs + step.changeMs;
   return {
     stage: step.stage,
     fromMs,
-    step: place,
+    step: index,
     ...adrift,
-    untilMs: fromMs + lengthMs(running, { place, fromMs, isWhole: false }),
+    untilMs: fromMs + lengthMs(running, { index, fromMs, startsAllGreens: false }),
     ...(step.change && { change: step.change }),
-    ...(step.owedMs > 0 && { owedMs: step.owedMs }),
+    ...(step.minGreenDeficitMs > 0 && { minGreenDeficitMs: step.minGreenDeficitMs }),
   };
 };
 
@@ -347,9 +347,9 @@ export const followingStep = (running: Running): Green => {
  * cluster time has become known. Otherwise returns the green unchanged.
  */
 export const beforeLeap = (now: Green, offsetMs: number | null): Green => {
-  const { owedMs = 0, ...rest } = now;
-  const isLeap = now.isAdrift && offsetMs !== null && owedMs > 0;
-  return isLeap ? { ...rest, untilMs: now.untilMs + owedMs } : now;
+  const { minGreenDeficitMs = 0, ...rest } = now;
+  const isLeap = now.isUnsynchronised && offsetMs !== null && minGreenDeficitMs > 0;
+  return isLeap ? { ...rest, untilMs: now.untilMs + minGreenDeficitMs } : now;
 };
 
 /** Returns the start time of a step after a standard stage change. */
@@ -361,11 +361,11 @@ const startOf = ({ intersection, now, fromMs }: Running, { stage }: Step): numbe
  */
 const soonestInStep = (running: Running, offsetMs: number): Green => {
   const { intersection, own } = running;
-  const greens = own.steps.map((step, place): Green => {
+  const greens = own.steps.map((step, index): Green => {
     const fromMs = startOf(running, step);
     const leastMs = minGreenMs(intersection, step.stage) + LATE_MS;
     const leftMs = mod(own.offsetMs + step.untilMs - offsetMs - fromMs - leastMs, own.cycleMs);
-    return { stage: step.stage, fromMs, untilMs: fromMs + leastMs + leftMs, step: place };
+    return { stage: step.stage, fromMs, untilMs: fromMs + leastMs + leftMs, step: index };
   });
   return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
 };
@@ -382,31 +382,33 @@ const DRIFT_MS = 10;
 const NUDGE_MS = 30;
 
 interface Begun {
-  readonly place: number;
+  readonly index: number;
   readonly fromMs: number;
   /**
    * True if all greens of the step start with it, so that the step must last their full minimum
    * green.
    */
-  readonly isWhole: boolean;
+  readonly startsAllGreens: boolean;
 }
 
 /** Returns the minimum, planned and maximum duration of a step. */
 export const stepBounds = (
   intersection: Intersection,
   { steps }: OwnProgram,
-  { place, isWhole }: Pick<Begun, 'place' | 'isWhole'>,
+  { index, startsAllGreens }: Pick<Begun, 'index' | 'startsAllGreens'>,
 ): GreenBounds => {
-  const { stage, fromMs, untilMs } = steps[place] as Step;
+  const { stage, fromMs, untilMs } = steps[index] as Step;
   const minMs = minGreenMs(intersection, stage) + LATE_MS;
   const plannedMs = untilMs - fromMs;
-  const least = isWhole ? minMs : Math.min(plannedMs, minMs) - (place === 0 ? NUDGE_MS : 0);
-  return greenBounds(intersection, stage, { least, planned: Math.max(plannedMs, least) });
+  const min = startsAllGreens ? minMs : Math.min(plannedMs, minMs) - (index === 0 ? NUDGE_MS : 0);
+  return greenBounds(intersection, stage, { min, planned: Math.max(plannedMs, min) });
 };
 
 /** Returns the total time by which the steps of one cycle can be shortened and lengthened. */
 export const programSlack = (intersection: Intersection, own: OwnProgram) =>
-  slackOf(own.steps.map((_, place) => stepBounds(intersection, own, { place, isWhole: false })));
+  slackOf(
+    own.steps.map((_, index) => stepBounds(intersection, own, { index, startsAllGreens: false })),
+  );
 
 /**
  * Returns the duration that ends a step at its scheduled time, or as close to that time as its
@@ -414,14 +416,14 @@ export const programSlack = (intersection: Intersection, own: OwnProgram) =>
  */
 const lengthMs = (
   { intersection, own, offsetMs }: Running,
-  { place, fromMs, isWhole }: Begun,
+  { index, fromMs, startsAllGreens }: Begun,
 ): number => {
-  const bounds = stepBounds(intersection, own, { place, isWhole });
-  const { least, planned } = bounds;
+  const bounds = stepBounds(intersection, own, { index, startsAllGreens });
+  const { min, planned } = bounds;
   if (offsetMs === null) return planned;
   const { cycleMs } = own;
-  const endMs = own.offsetMs + (own.steps[place] as Step).untilMs - offsetMs;
-  const soonMs = least - (isWhole ? 0 : DRIFT_MS);
-  const waitMs = mod(endMs - fromMs - soonMs, cycleMs) + soonMs - least;
+  const endMs = own.offsetMs + (own.steps[index] as Step).untilMs - offsetMs;
+  const soonMs = min - (startsAllGreens ? 0 : DRIFT_MS);
+  const waitMs = mod(endMs - fromMs - soonMs, cycleMs) + soonMs - min;
   return lengthInStepMs(bounds, { waitMs, cycleMs }, programSlack(intersection, own));
 };

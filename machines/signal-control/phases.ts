@@ -198,7 +198,7 @@ const isReplaceable = ({ now }: Context, at: number): boolean =>
 const callsToServe = (calls: readonly Call[], now: Green | null, at: number) => {
   const preemption = standingPreemption(calls, at) ?? null;
   const transit = standingPriority(calls, at);
-  const isDue = !preemption && now !== null && transit?.spentMs !== now.fromMs;
+  const isDue = !preemption && now !== null && transit?.adjustedGreenStartMs !== now.fromMs;
   return { preemption, priority: (isDue && transit) || null };
 };
 
@@ -529,7 +529,9 @@ export const phasesMachine = setup({
       const others = context.calls.filter((one) => one !== call);
       const calls = isServed
         ? others
-        : context.calls.map((one) => (one === call ? { ...call, spentMs: favoured.fromMs } : one));
+        : context.calls.map((one) =>
+            one === call ? { ...call, adjustedGreenStartMs: favoured.fromMs } : one,
+          );
       enqueue.assign({ now: favoured, calls, ...callsToServe(calls, favoured, event.at) });
       const said = { moment: 'lit' as const, ...greenFields({ ...now, call: call.id }) };
       if (isServed) for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);

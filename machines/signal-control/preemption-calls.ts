@@ -26,7 +26,7 @@ export interface Call extends StandingCall {
   /** Id of the ordered stage, for a `manual` call. */
   readonly stage?: string;
   /** Start time of the green that has already been adjusted for this transit call, or null. */
-  readonly spentMs: number | null;
+  readonly adjustedGreenStartMs: number | null;
 }
 
 export type CallEvent = FactAs<
@@ -77,7 +77,14 @@ const withInput = (
     return calls;
   }
   if (!active) return without(calls, (call) => call.id === id && call.kind === 'local');
-  const call: Call = { id, kind: 'local', group, fromMs: at, untilMs: null, spentMs: null };
+  const call: Call = {
+    id,
+    kind: 'local',
+    group,
+    fromMs: at,
+    untilMs: null,
+    adjustedGreenStartMs: null,
+  };
   return inServiceOrder([...calls, call]);
 };
 
@@ -97,7 +104,7 @@ const afterCommand = (calls: readonly Call[], command: Command, here: Here): rea
       const [fromMs, untilMs] = [here.at, here.at + forS * 1000];
       return inServiceOrder([
         ...others,
-        { id, kind: 'transit', group, fromMs, untilMs, spentMs: null },
+        { id, kind: 'transit', group, fromMs, untilMs, adjustedGreenStartMs: null },
       ]);
     }
     default:
@@ -121,7 +128,7 @@ const afterOrders = (
   if (!stage) return others;
   const id = `manual:${stage.id}`;
   const group = stage.green[0] ?? stage.permissive?.[0] ?? '';
-  const times = { fromMs: at, untilMs: null, spentMs: null };
+  const times = { fromMs: at, untilMs: null, adjustedGreenStartMs: null };
   return inServiceOrder([...others, { id, kind: 'manual', group, stage: stage.id, ...times }]);
 };
 
@@ -132,7 +139,7 @@ const isDistrictCall =
 
 const districtCall = (preemption: Preemption, at: number): Call => {
   const { id, group } = preemption;
-  return { id, kind: 'district', group, ...spanOf(preemption, at), spentMs: null };
+  return { id, kind: 'district', group, ...spanOf(preemption, at), adjustedGreenStartMs: null };
 };
 
 /**

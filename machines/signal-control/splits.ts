@@ -37,7 +37,7 @@ export interface Step {
    */
   readonly change?: NonNullable<Green['change']>;
   /** Time for which the step's greens must continue after it to reach their minimum green. */
-  readonly owedMs: number;
+  readonly minGreenDeficitMs: number;
 }
 
 export interface OwnProgram {
@@ -130,19 +130,19 @@ export const plannedMinGreenMs = (intersection: Intersection, stage: Stage): num
 
 /** The minimum, planned and maximum duration of a green during synchronisation, in milliseconds. */
 export interface GreenBounds {
-  readonly least: number;
+  readonly min: number;
   readonly planned: number;
-  readonly most: number;
+  readonly max: number;
 }
 
 /** Returns the bounds of a green whose planned duration is `planned` milliseconds. */
 export const greenBounds = (
   intersection: Intersection,
   stage: Stage,
-  { least, planned }: Pick<GreenBounds, 'least' | 'planned'>,
+  { min, planned }: Pick<GreenBounds, 'min' | 'planned'>,
 ): GreenBounds => {
   const stretched = Math.min(planned * STRETCH, maxGreenMs(intersection, stage));
-  return { least, planned, most: Math.max(planned + LATE_MS, stretched) };
+  return { min, planned, max: Math.max(planned + LATE_MS, stretched) };
 };
 
 /** Returns the total time by which the greens of one cycle can be shortened and lengthened. */
@@ -150,8 +150,8 @@ export const slackOf = (bounds: readonly GreenBounds[]) => {
   const sum = (of: (bound: GreenBounds) => number) =>
     bounds.reduce((total, bound) => total + of(bound), 0);
   return {
-    spareMs: sum(({ planned, least }) => planned - least),
-    stretchMs: sum(({ planned, most }) => most - planned),
+    spareMs: sum(({ planned, min }) => planned - min),
+    stretchMs: sum(({ planned, max }) => max - planned),
   };
 };
 
@@ -161,13 +161,13 @@ export const slackOf = (bounds: readonly GreenBounds[]) => {
  * are lengthened or shortened, whichever synchronises in fewer cycles.
  */
 export const lengthInStepMs = (
-  { least, planned, most }: GreenBounds,
+  { min, planned, max }: GreenBounds,
   { waitMs, cycleMs }: { waitMs: number; cycleMs: number },
   { spareMs, stretchMs }: ReturnType<typeof slackOf>,
 ): number => {
-  if (least + waitMs <= most) return least + waitMs;
-  const earlyMs = least + waitMs - planned;
-  return (cycleMs - earlyMs) * stretchMs <= earlyMs * spareMs ? least : most;
+  if (min + waitMs <= max) return min + waitMs;
+  const earlyMs = min + waitMs - planned;
+  return (cycleMs - earlyMs) * stretchMs <= earlyMs * spareMs ? min : max;
 };
 
 /**
@@ -181,9 +181,9 @@ export const splitBounds = (
   const { stage, splitMs } = splits[place] as Split;
   const after = (splits[(place + 1) % splits.length] as Split).stage;
   const changesMs = changeMs(intersection, stage, after);
-  const least = plannedMinGreenMs(intersection, stage);
-  const planned = Math.max(least, (splitMs ?? 0) - changesMs);
-  return { ...greenBounds(intersection, stage, { least, planned }), changesMs };
+  const min = plannedMinGreenMs(intersection, stage);
+  const planned = Math.max(min, (splitMs ?? 0) - changesMs);
+  return { ...greenBounds(intersection, stage, { min, planned }), changesMs };
 };
 
 /** Returns the total time by which one cycle of a plan can be shortened and lengthened. */
@@ -206,7 +206,7 @@ export const greenInStepMs = (
     splits.slice(0, place + 1).reduce((sum, { splitMs }) => sum + (splitMs ?? 0), 0) -
     bounds.changesMs;
   const cycleMs = plan.cycleS * 1000;
-  const waitMs = mod(forceOffMs - (startMs + bounds.least + offsetMs), cycleMs);
+  const waitMs = mod(forceOffMs - (startMs + bounds.min + offsetMs), cycleMs);
   return lengthInStepMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits));
 };
 

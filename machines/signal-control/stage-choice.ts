@@ -92,7 +92,7 @@ const stagesFor = ({ stages }: Intersection, call: Called): Stage[] => {
  * Returns the id of the stage that marks this green's position in the cycle. An ad hoc stage takes
  * the position of the stage before it.
  */
-const turnOf = ({ stage, turn: stood }: Green): string => stood ?? stage.id;
+const turnOf = ({ stage, cyclePosition: stood }: Green): string => stood ?? stage.id;
 
 /**
  * Ends the current green as soon as its minimum green has elapsed, and gives green to the called
@@ -109,8 +109,8 @@ const preempt = (
     before.fromMs + plannedMinGreenMs(intersection, before.stage),
     at + AT_ONCE_MS,
   );
-  const { owedMs = 0 } = before;
-  const now = { ...before, untilMs: Math.min(before.untilMs + owedMs, earliestMs) };
+  const { minGreenDeficitMs = 0 } = before;
+  const now = { ...before, untilMs: Math.min(before.untilMs + minGreenDeficitMs, earliestMs) };
   const [stage] = byLength(situation, stagesFor(intersection, call), now.stage);
   const fromMs = now.untilMs + changeMs(intersection, now.stage, stage as Stage);
   return { now, next: calledGreen(situation, { stage: stage as Stage, fromMs, call }) };
@@ -133,7 +133,7 @@ const calledGreen = (
 ): Green => {
   const isOwn = intersection.stages.includes(stage);
   const untilMs = fromMs + plannedMinGreenMs(intersection, stage);
-  const place = !isOwn && now ? { turn: turnOf(now) } : {};
+  const place = !isOwn && now ? { cyclePosition: turnOf(now) } : {};
   const step = now?.step !== undefined && { step: now.step };
   return { stage, fromMs, untilMs, call: call.id, ...place, ...step };
 };
@@ -197,7 +197,7 @@ export const applyPriority = (
     const spare = spareMs(situation);
     const wishMs = Math.min(at + EXTENSION_MS, wasMs + spare, longestMs);
     const untilMs = Math.max(wasMs, wishMs);
-    return { ...now, untilMs, leastUntilMs: untilMs };
+    return { ...now, untilMs, extendedUntilMs: untilMs };
   }
   const halfMs = now.fromMs + halfSlackMs(intersection, now);
   return { ...now, untilMs: Math.min(wasMs, Math.max(halfMs, at + AT_ONCE_MS)) };

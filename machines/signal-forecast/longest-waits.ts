@@ -38,11 +38,11 @@ export const latestStarts = (situation: Situation, at: number, table: StageTable
 /** Returns the time at which each waiting signal group becomes overdue, earliest first. */
 const overdueFrom = ({ intersection, waits = [] }: Situation, at: number) =>
   waits
-    .flatMap(({ group, heldS, darkS, stuckS }) => {
+    .flatMap(({ group, waitAtRedS, redS, stuckS }) => {
       const { recall } = intersection.groups.find(({ id }) => id === group) ?? {};
       const leftS = Math.min(
-        heldS > 0 && stuckS === 0 ? HELD_S_MAX - heldS : Number.POSITIVE_INFINITY,
-        recall && darkS > 0 ? DARK_S_MAX - darkS : Number.POSITIVE_INFINITY,
+        waitAtRedS > 0 && stuckS === 0 ? HELD_S_MAX - waitAtRedS : Number.POSITIVE_INFINITY,
+        recall && redS > 0 ? DARK_S_MAX - redS : Number.POSITIVE_INFINITY,
       );
       return Number.isFinite(leftS) ? [{ group, fromMs: at + Math.max(0, leftS) * 1000 }] : [];
     })

@@ -21,7 +21,7 @@ const ENDLESS_MS = 86_400_000;
  * Typical and maximum time by which a preemption green outlasts its call, in multiples of
  * `sequenceLeadMs`.
  */
-const HELD_LEADS = { likely: 2, most: 3 };
+const HELD_LEADS = { likely: 2, max: 3 };
 /**
  * Probability, in percent, that the likely time of a change is correct during a preemption. The
  * value is an assumption, because callers may cancel a call early.
@@ -69,8 +69,8 @@ export const plannedChanges = (
     likely,
     ...(isCalled
       ? [
-          play({ length: 'least', heldUntilMs: () => 0 }),
-          play({ length: 'most', heldUntilMs: afterCall(HELD_LEADS.most), delayMs }),
+          play({ length: 'min', heldUntilMs: () => 0 }),
+          play({ length: 'max', heldUntilMs: afterCall(HELD_LEADS.max), delayMs }),
         ]
       : [play({}, OFFSET_MS), play({}, -OFFSET_MS)]),
     ...(delayMs > 0 ? [play({ delayMs })] : []),

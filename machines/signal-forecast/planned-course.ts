@@ -23,7 +23,7 @@ export interface Assumptions {
   /** Returns the time until which the green for a preemption is held. */
   readonly heldUntilMs: (call: Call) => number;
   /** Selects the planned, minimum or maximum duration for every green. */
-  readonly length: 'planned' | 'least' | 'most';
+  readonly length: 'planned' | 'min' | 'max';
   /** Delay of each green caused by vehicles inside the intersection, in milliseconds. */
   readonly delayMs: number;
 }
@@ -113,7 +113,7 @@ const boundsOf = (state: Situation, { stage, step, call }: Green): GreenBounds |
   if (own) {
     return step === undefined
       ? null
-      : stepBounds(intersection, own, { place: step, isWhole: false });
+      : stepBounds(intersection, own, { index: step, startsAllGreens: false });
   }
   const splits = splitsOf(state);
   const place = splits.findIndex((split) => split.stage.id === stage.id);

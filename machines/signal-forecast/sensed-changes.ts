@@ -42,7 +42,7 @@ export const sensedChanges = (situation: Situation, at: number): ((group: Group)
   const last = next ?? now;
   if (!last) return () => ({ start: null, end: null });
   const table = tableWith(intersection, last.stage);
-  const place = table.stages.indexOf(last.stage);
+  const stageIndex = table.stages.indexOf(last.stage);
   const endMs = earliestEndMs(situation, at);
   const lit = new Set(litBy(last.stage));
   const sent = nextGreens(
@@ -65,7 +65,7 @@ export const sensedChanges = (situation: Situation, at: number): ((group: Group)
     const own = sent.get(id);
     const isStartSent = next !== null && own?.fromMs !== undefined;
     const isLit = lit.has(id) && !isStartSent;
-    const startMs = endMs + soonestStartMs({ intersection, table, place }, group, isLit);
+    const startMs = endMs + soonestStartMs({ intersection, table, stageIndex }, group, isLit);
     const start: Change = isStartSent
       ? sentChange(own.fromMs, GREEN_DELAY_MS_MAX)
       : {
@@ -104,7 +104,7 @@ const earliestEndMs = ({ intersection, now, next, calls }: Situation, at: number
   if (call && isServedBy(last.stage, call)) return last.untilMs;
   return Math.max(
     last.fromMs + minGreenMs(intersection, last.stage) + SLACK_MS,
-    last.leastUntilMs ?? 0,
+    last.extendedUntilMs ?? 0,
     at + AT_ONCE_MS,
   );
 };
@@ -120,7 +120,7 @@ interface Place {
   readonly intersection: Intersection;
   readonly table: StageTable;
   /** Index of the last stage that was sent to the lamp driver. */
-  readonly place: number;
+  readonly stageIndex: number;
 }
 
 /**
@@ -128,15 +128,15 @@ interface Place {
  * group's green.
  */
 const soonestStartMs = (
-  { intersection, table: { stages, changeS, minGreenS }, place }: Place,
+  { intersection, table: { stages, changeS, minGreenS }, stageIndex }: Place,
   { id, amberS }: Group,
   isLit: boolean,
 ): number => {
-  const from = stages[place] as Stage;
+  const from = stages[stageIndex] as Stage;
   const backS = amberS + BACK_RED_MS / 1000;
   const soonestS = stages.map((to, k) => {
-    if (k === place) return Number.POSITIVE_INFINITY;
-    const changesS = changeS[place]?.[k] ?? 0;
+    if (k === stageIndex) return Number.POSITIVE_INFINITY;
+    const changesS = changeS[stageIndex]?.[k] ?? 0;
     const isIn = litBy(to).includes(id);
     if (!isLit) return isIn ? changesS : Number.POSITIVE_INFINITY;
     // A signal group that is green must first turn red, either in this stage change or in a later

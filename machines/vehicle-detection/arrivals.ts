@@ -71,7 +71,7 @@ export interface ArrivalsInput {
 export interface Context extends ArrivalsInput {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
-  readonly use: GreenUse;
+  readonly greenUtilisation: GreenUse;
   readonly leader: string | null;
   /**
    * Time of the last flow report to the leader, or of the first readings if no report has been sent
@@ -131,12 +131,15 @@ export const arrivalsMachine = setup({
         read,
         lamps,
       });
-      const use = updateGreenUse(intersection, context.use, { expected, lamps });
+      const greenUtilisation = updateGreenUse(intersection, context.greenUtilisation, {
+        expected,
+        lamps,
+      });
       const platoons = advancePlatoons(context.platoons, { at, stepS });
       enqueue.assign({
         estimator,
         sensors,
-        use,
+        greenUtilisation,
         platoons,
         flowsReportedMs: context.flowsReportedMs ?? at,
       });
@@ -194,13 +197,13 @@ export const arrivalsMachine = setup({
      * message.
      */
     reportFlows: enqueueActions(({ context, event, enqueue }) => {
-      const { id, intersection, leader, flowsReportedMs, estimator, use } = context;
+      const { id, intersection, leader, flowsReportedMs, estimator, greenUtilisation } = context;
       if (!intersection || flowsReportedMs === null || leader === null) return;
       if (event.at - flowsReportedMs < REPORT_MS) return;
       const flows = estimator.groups.map(({ group, flow }) => ({
         group,
         perHour: Math.round(flow * HOUR_S),
-        used: Math.round(greenUseOf(use, group) * 1000) / 1000,
+        used: Math.round(greenUseOf(greenUtilisation, group) * 1000) / 1000,
       }));
       const counted = { intersection: intersection.id, flows };
       enqueue.assign({ flowsReportedMs: event.at });
@@ -215,7 +218,7 @@ export const arrivalsMachine = setup({
     })),
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
-      use: initialGreenUse(intersection ?? { groups: [] }),
+      greenUtilisation: initialGreenUse(intersection ?? { groups: [] }),
       flowsReportedMs: null,
     })),
     reportLoss: emit({
@@ -231,7 +234,7 @@ export const arrivalsMachine = setup({
     sensors: [],
     forced: [],
     estimator: initialEstimatorState(input.intersection ?? { groups: [] }),
-    use: initialGreenUse(input.intersection ?? { groups: [] }),
+    greenUtilisation: initialGreenUse(input.intersection ?? { groups: [] }),
     leader: null,
     flowsReportedMs: null,
     platoons: [],

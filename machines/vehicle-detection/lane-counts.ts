@@ -34,8 +34,8 @@ export const trackLanes = (
   const steps = lanes.map((lane): LaneStep => {
     const own = [...loops, ...areas].filter((one) => one.lanes.includes(lane));
     const groups = [...(nearest(own)?.groups ?? [])];
-    const was = known.get(lane) ?? newTrack(lane, groups);
-    return { lane, groups, was, stepS, ...surroundings };
+    const previous = known.get(lane) ?? newTrack(lane, groups);
+    return { lane, groups, previous, stepS, ...surroundings };
   });
   return areas.length > 0 ? trackByAreas(steps, areas) : trackByLoops(steps, loops);
 };
@@ -54,7 +54,7 @@ const nearest = (own: readonly (LoopReading | LaneReading)[]) => {
 };
 
 const trackByAreas = (told: readonly LaneStep[], areas: readonly LaneReading[]): LaneTrack[] => {
-  const behind = new Map<string, TrackedVehicle[]>();
+  const sharedVehicles = new Map<string, TrackedVehicle[]>();
   for (const area of areas.filter(({ lanes }) => lanes.length > 1)) {
     const sharing = told.filter(({ lane }) => area.lanes.includes(lane));
     const { to } = distribute(sharing.map(shareOf), area.vehicles);
@@ -62,12 +62,12 @@ const trackByAreas = (told: readonly LaneStep[], areas: readonly LaneReading[]):
     to.forEach((lane, k) => {
       const speedMps = told.find((one) => one.lane === lane)?.speedOf(lane) ?? 1;
       const car = { etaS: (metres[k] ?? 0) / speedMps, waitedS: 0 };
-      behind.set(lane, [...(behind.get(lane) ?? []), car]);
+      sharedVehicles.set(lane, [...(sharedVehicles.get(lane) ?? []), car]);
     });
   }
   return told.map((one) => {
     const own = areas.filter(({ lanes }) => lanes.includes(one.lane));
-    return trackAreaLane(one, own, behind.get(one.lane) ?? []);
+    return trackAreaLane(one, own, sharedVehicles.get(one.lane) ?? []);
   });
 };
 
@@ -94,33 +94,33 @@ const UNSEEN_STEPS = 2;
 const trackAreaLane = (
   told: LaneStep,
   areas: readonly LaneReading[],
-  behind: readonly TrackedVehicle[],
+  sharedVehicles: readonly TrackedVehicle[],
 ): LaneTrack => {
-  const { was, stepS, speedOf, lane } = told;
+  const { previous, stepS, speedOf, lane } = told;
   const own = areas.filter(({ lanes }) => lanes.length === 1).sort((a, b) => a.nearM - b.nearM);
   const now = countsOf(own);
   const isLong = own.length < 2 || (own[0]?.farM ?? 0) >= LONG_M;
-  const count = isLong ? now.all : Math.max(now.all, ...was.counts.map(({ all }) => all));
-  const driven = driveFreely(was.cars, stepS);
-  const fewer = isLong ? (was.counts[0]?.near ?? 0) - now.near : driven.length - count;
+  const count = isLong ? now.all : Math.max(now.all, ...previous.counts.map(({ all }) => all));
+  const driven = driveFreely(previous.cars, stepS);
+  const fewer = isLong ? (previous.counts[0]?.near ?? 0) - now.near : driven.length - count;
   const seen = Math.min(driven.length, Math.max(0, fewer));
   const left =
-    was.redS >= stepS ? 0 : Math.max(seen, hasUnseenDeparture(told, driven, own) ? 1 : 0);
+    previous.redS >= stepS ? 0 : Math.max(seen, hasUnseenDeparture(told, driven, own) ? 1 : 0);
   // Any other missing vehicle has changed lanes or is between two detection zones, so the first
   // vehicle is kept.
   const cars = driven.slice(left, left + count);
   const more = count - cars.length;
   const farM = own.at(-1)?.farM ?? 0;
   for (let k = 0; k < more; k += 1) cars.push({ etaS: farM / speedOf(lane), waitedS: 0 });
-  const isCalm = left === 0 && was.noDepartureS + stepS >= NO_DEPARTURE_S;
+  const isCalm = left === 0 && previous.noDepartureS + stepS >= NO_DEPARTURE_S;
   const first = own.find(({ vehicles }) => vehicles > 0);
   return finishStep(told, {
     cars: placeInAreas(cars, own, { speedMps: speedOf(lane), stepS }),
-    behind,
-    counts: [now, ...was.counts].slice(0, UNSEEN_STEPS),
-    stands: isCalm && first !== undefined && first.queue > 0,
+    sharedVehicles,
+    counts: [now, ...previous.counts].slice(0, UNSEEN_STEPS),
+    isStopped: isCalm && first !== undefined && first.queue > 0,
     left,
-    came: own.length < 2 ? more : Math.max(0, now.far - (was.counts[0]?.far ?? 0)),
+    arrived: own.length < 2 ? more : Math.max(0, now.far - (previous.counts[0]?.far ?? 0)),
   });
 };
 
@@ -136,7 +136,7 @@ const countsOf = (own: readonly LaneReading[]): AreaCounts => ({
  * are expected to be approaching.
  */
 const hasUnseenDeparture = (
-  { was, stepS }: LaneStep,
+  { previous, stepS }: LaneStep,
   cars: readonly TrackedVehicle[],
   own: readonly LaneReading[],
 ): boolean => {
@@ -146,7 +146,7 @@ const hasUnseenDeparture = (
   const onTheWay = cars.filter(({ etaS }) => etaS > 0).length;
   const driving = Math.min(countsOf(own).all, cars.length) - queue;
   const isLate =
-    first.waitedS > 0 ? was.noDepartureS + stepS >= NO_DEPARTURE_S : first.etaS <= -LATE_S;
+    first.waitedS > 0 ? previous.noDepartureS + stepS >= NO_DEPARTURE_S : first.etaS <= -LATE_S;
   return isLate && driving > onTheWay;
 };
 
@@ -157,16 +157,16 @@ const placeInAreas = (
   { speedMps, stepS }: { speedMps: number; stepS: number },
 ): TrackedVehicle[] => {
   const places = own.flatMap(({ vehicles, queue, nearM, farM }) =>
-    Array.from({ length: vehicles }, (_, k) => ({ stands: k < queue, nearM, farM })),
+    Array.from({ length: vehicles }, (_, k) => ({ isStopped: k < queue, nearM, farM })),
   );
   return cars.map(({ etaS, waitedS }, k) => {
-    const { stands, nearM, farM } = places[k] ?? {
-      stands: false,
+    const { isStopped, nearM, farM } = places[k] ?? {
+      isStopped: false,
       nearM: 0,
       farM: Number.MAX_VALUE,
     };
     const [nearS, farS] = [nearM / speedMps, farM / speedMps];
-    if (stands) return { etaS: nearM < QUEUE_M ? 0 : nearS, waitedS: waitedS + stepS };
+    if (isStopped) return { etaS: nearM < QUEUE_M ? 0 : nearS, waitedS: waitedS + stepS };
     return { etaS: Math.min(nearM > 0 ? Math.max(etaS, nearS) : etaS, farS), waitedS };
   });
 };

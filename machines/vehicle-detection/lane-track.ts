@@ -38,13 +38,13 @@ export interface LaneTrack {
   /** The vehicles on the lane, ordered from the stop line upstream. */
   readonly cars: readonly TrackedVehicle[];
   /** Vehicles in a detection zone that feeds both this lane and other lanes. */
-  readonly behind: readonly TrackedVehicle[];
+  readonly sharedVehicles: readonly TrackedVehicle[];
   /** True if the first vehicle is stopped. */
-  readonly stands: boolean;
+  readonly isStopped: boolean;
   /** Time for which the first vehicle has been stopped during a green of its lane, in seconds. */
   readonly idleS: number;
   /** Number of vehicles that arrived during the step. */
-  readonly came: number;
+  readonly arrived: number;
   /**
    * True if a vehicle that was counted in has not reached any stop line. It may have parked, or
    * stopped where no loop detects it.
@@ -63,7 +63,7 @@ export interface LaneTrack {
   readonly turns: readonly number[];
   readonly departed: number;
   /** The signal groups that may serve the first vehicle, inferred from its behaviour so far. */
-  readonly needs: readonly string[];
+  readonly candidateGroups: readonly string[];
   /**
    * Fractional vehicle left over for this lane after arrivals were distributed. At most one
    * vehicle.
@@ -89,7 +89,7 @@ export interface Surroundings {
 export interface LaneStep extends Surroundings {
   readonly lane: string;
   readonly groups: readonly string[];
-  readonly was: LaneTrack;
+  readonly previous: LaneTrack;
   readonly stepS: number;
 }
 
@@ -136,10 +136,10 @@ export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => 
   lane,
   groups,
   cars: [],
-  behind: [],
-  stands: false,
+  sharedVehicles: [],
+  isStopped: false,
   idleS: 0,
-  came: 0,
+  arrived: 0,
   noDepartureS: YIELDED_S,
   redS: 0,
   yields: false,
@@ -147,7 +147,7 @@ export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => 
   counts: [],
   credit: 0,
   passed: 0,
-  needs: groups,
+  candidateGroups: groups,
   turns: groups.map(() => 0),
   departed: 0,
 });
@@ -159,36 +159,36 @@ export const driveFreely = (cars: readonly TrackedVehicle[], stepS: number): Tra
 /** Computes the derived fields of a lane's state at the end of a step. */
 export const finishStep = (
   told: LaneStep,
-  now: Pick<LaneTrack, 'cars' | 'stands' | 'came'> & Partial<LaneTrack> & { left: number },
+  now: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> & Partial<LaneTrack> & { left: number },
 ): LaneTrack => {
-  const { lane, groups, was, stepS, lamps } = told;
+  const { lane, groups, previous, stepS, lamps } = told;
   const { left, cars, ...rest } = now;
   const isOpen = groups.some((group) => isGreen(lamps[group]));
-  const isIdle = now.stands && left === 0 && isOpen;
-  const idleS = isIdle ? was.idleS + stepS : 0;
+  const isIdle = now.isStopped && left === 0 && isOpen;
+  const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
   // A vehicle that does not move during a green of its lane is waiting for another green or for a
   // gap. If all of the lane's signal groups are green, it is blocked downstream.
-  const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : was.needs;
+  const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : previous.candidateGroups;
   return {
-    ...was,
+    ...previous,
     fullS: 0,
     counts: [],
-    behind: [],
+    sharedVehicles: [],
     ...rest,
     lane,
     groups,
     idleS,
     cars: cars.slice(0, CARS_MAX),
-    needs: left > 0 || cars.length === 0 ? groups : narrowed,
-    noDepartureS: left > 0 ? 0 : Math.min(YIELDED_S, was.noDepartureS + stepS),
-    redS: groups.some((group) => isLit(lamps[group] ?? 'red')) ? 0 : was.redS + stepS,
+    candidateGroups: left > 0 || cars.length === 0 ? groups : narrowed,
+    noDepartureS: left > 0 ? 0 : Math.min(YIELDED_S, previous.noDepartureS + stepS),
+    redS: groups.some((group) => isLit(lamps[group] ?? 'red')) ? 0 : previous.redS + stepS,
     yields: groups.some((group) => {
       const lamp = lamps[group];
-      return lamp === 'greenPermissive' || (lamp === 'amber' && was.yields);
+      return lamp === 'greenPermissive' || (lamp === 'amber' && previous.yields);
     }),
     turns: learnTurns(told, left),
-    departed: was.departed + left,
+    departed: previous.departed + left,
   };
 };
 
@@ -197,18 +197,18 @@ export const finishStep = (
  * If several signal groups are possible, protected greens are preferred, and the departure is split
  * by the existing turning proportions.
  */
-const learnTurns = ({ groups, was, stepS, lamps }: LaneStep, left: number): number[] => {
-  const turns = was.turns.map((count) => count * (1 - stepS / TURNS_S));
+const learnTurns = ({ groups, previous, stepS, lamps }: LaneStep, left: number): number[] => {
+  const turns = previous.turns.map((count) => count * (1 - stepS / TURNS_S));
   for (let k = 0; k < left; k += 1) {
-    const may = k === 0 ? was.needs : groups;
+    const may = k === 0 ? previous.candidateGroups : groups;
     const lit = may.filter((group) => isLit(lamps[group] ?? 'red'));
     const green = lit.filter((group) => lamps[group] === 'green');
     const likely = green.length > 0 ? green : lit.length > 0 ? lit : may;
-    const worth = likely.map((group) => 1 + (was.turns[groups.indexOf(group)] ?? 0));
-    const total = worth.reduce((sum, one) => sum + one, 0);
+    const weight = likely.map((group) => 1 + (previous.turns[groups.indexOf(group)] ?? 0));
+    const total = weight.reduce((sum, one) => sum + one, 0);
     likely.forEach((group, n) => {
       const place = groups.indexOf(group);
-      turns[place] = (turns[place] ?? 0) + (worth[n] ?? 0) / total;
+      turns[place] = (turns[place] ?? 0) + (weight[n] ?? 0) / total;
     });
   }
   return turns;
@@ -234,13 +234,13 @@ export const turnOf = (track: LaneTrack, k: number): string => {
 export interface LaneShare {
   readonly lane: string;
   /** Weight of the lane relative to the other lanes. */
-  readonly worth: number;
+  readonly weight: number;
 }
 
 /** Returns a lane's share, weighted by its recent departures. */
-export const shareOf = ({ lane, was }: Pick<LaneStep, 'lane' | 'was'>): LaneShare => ({
+export const shareOf = ({ lane, previous }: Pick<LaneStep, 'lane' | 'previous'>): LaneShare => ({
   lane,
-  worth: departuresOf(was) + 1,
+  weight: departuresOf(previous) + 1,
 });
 
 /** Returns the number of recent departures from the lane. */
@@ -256,13 +256,13 @@ export const distribute = (
   count: number,
   credits: ReadonlyMap<string, number> = new Map(),
 ): { to: string[]; credits: Map<string, number> } => {
-  const total = shares.reduce((sum, { worth }) => sum + worth, 0);
+  const total = shares.reduce((sum, { weight }) => sum + weight, 0);
   const left = new Map(credits);
   const to: string[] = [];
   for (let k = 0; k < count; k += 1) {
     let next: string | undefined;
-    for (const { lane, worth } of shares) {
-      left.set(lane, (left.get(lane) ?? 0) + worth / total);
+    for (const { lane, weight } of shares) {
+      left.set(lane, (left.get(lane) ?? 0) + weight / total);
       if (next === undefined || (left.get(lane) ?? 0) > (left.get(next) ?? 0)) next = lane;
     }
     if (next === undefined) break;

@@ -70,7 +70,7 @@ const approachesOf = (
  * step.
  */
 interface Arrivals {
-  readonly came: ReadonlyMap<string, number>;
+  readonly arrived: ReadonlyMap<string, number>;
   readonly credits: ReadonlyMap<string, number>;
   readonly passed: ReadonlyMap<string, number>;
 }
@@ -81,26 +81,26 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
     const own = lanes.filter(({ lane }) => loop.lanes.includes(lane));
     const [first] = own;
     if (!first) return [];
-    const left = own.reduce((sum, { was }) => sum + departuresOf(was), 0);
-    const more = first.was.passed - left;
-    const passed = first.was.passed * (1 - first.stepS / TURNS_S) + loop.passed;
-    return [{ loop, own, before: first.was.passed, passed, surplus: more, lack: -more }];
+    const left = own.reduce((sum, { previous }) => sum + departuresOf(previous), 0);
+    const more = first.previous.passed - left;
+    const passed = first.previous.passed * (1 - first.stepS / TURNS_S) + loop.passed;
+    return [{ loop, own, before: first.previous.passed, passed, surplus: more, deficit: -more }];
   });
-  const lacking = books.filter(({ lack }) => lack > 0);
-  const came = new Map<string, number>();
-  let credits = new Map(lanes.map(({ lane, was }) => [lane, was.credit]));
+  const lacking = books.filter(({ deficit }) => deficit > 0);
+  const arrived = new Map<string, number>();
+  let credits = new Map(lanes.map(({ lane, previous }) => [lane, previous.credit]));
   for (const { loop, own, before, surplus } of books) {
     const away = lacking.length > 0 && surplus > 0 ? surplus / (before + CERTAIN_AFTER) : 0;
     const shares = [
-      ...partsOf(1 - away, [{ own, lack: 1 }]),
+      ...partsOf(1 - away, [{ own, deficit: 1 }]),
       ...(away > 0 ? partsOf(away, lacking) : []),
     ];
     const assigned = distribute(shares, loop.passed, credits);
     credits = assigned.credits;
-    for (const lane of assigned.to) came.set(lane, (came.get(lane) ?? 0) + 1);
+    for (const lane of assigned.to) arrived.set(lane, (arrived.get(lane) ?? 0) + 1);
   }
   const passed = books.flatMap(({ own, passed }) => own.map(({ lane }) => [lane, passed] as const));
-  return { came, credits, passed: new Map(passed) };
+  return { arrived, credits, passed: new Map(passed) };
 };
 
 /**
@@ -109,15 +109,15 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
  */
 const partsOf = (
   part: number,
-  loops: readonly { readonly own: readonly LaneStep[]; readonly lack: number }[],
+  loops: readonly { readonly own: readonly LaneStep[]; readonly deficit: number }[],
 ): LaneShare[] => {
-  const lacks = loops.reduce((sum, { lack }) => sum + lack, 0);
-  return loops.flatMap(({ own, lack }) => {
+  const lacks = loops.reduce((sum, { deficit }) => sum + deficit, 0);
+  return loops.flatMap(({ own, deficit }) => {
     const shares = own.map(shareOf);
-    const total = shares.reduce((sum, { worth }) => sum + worth, 0);
-    return shares.map(({ lane, worth }) => ({
+    const total = shares.reduce((sum, { weight }) => sum + weight, 0);
+    return shares.map(({ lane, weight }) => ({
       lane,
-      worth: (part * lack * worth) / lacks / total,
+      weight: (part * deficit * weight) / lacks / total,
     }));
   });
 };
@@ -126,16 +126,16 @@ const trackApproach = (
   lanes: readonly LaneStep[],
   { loops, advances }: { loops: readonly LoopReading[]; advances: readonly LoopReading[] },
 ): LaneTrack[] => {
-  const { came, credits, passed } = assignArrivals(lanes, advances);
+  const { arrived, credits, passed } = assignArrivals(lanes, advances);
   const accounts = lanes.map((one) => {
     const own = loops.filter((loop) => loop.lanes.includes(one.lane));
-    return trackLoopLane(one, own, came.get(one.lane) ?? 0);
+    return trackLoopLane(one, own, arrived.get(one.lane) ?? 0);
   });
   const cars = settle(accounts);
-  const isAnyStanding = accounts.some(({ track }) => track.stands);
-  return accounts.map(({ track, missing, room }) => ({
+  const isAnyStanding = accounts.some(({ track }) => track.isStopped);
+  return accounts.map(({ track, missing, capacity }) => ({
     ...track,
-    cars: (cars.get(track.lane) ?? []).slice(0, room),
+    cars: (cars.get(track.lane) ?? []).slice(0, capacity),
     credit: credits.get(track.lane) ?? 0,
     passed: passed.get(track.lane) ?? 0,
     isMissing: missing > 0 && !isAnyStanding,
@@ -147,13 +147,13 @@ const settle = (accounts: readonly LoopAccount[]): ReadonlyMap<string, TrackedVe
   const cars = new Map(accounts.map(({ track }) => [track.lane, [...track.cars]]));
   const missing = accounts.reduce((sum, one) => sum + one.missing, 0);
   const excess = accounts.reduce((sum, one) => sum + one.excess, 0);
-  const standing = accounts.find(({ track }) => track.stands);
+  const standing = accounts.find(({ track }) => track.isStopped);
   for (let k = excess; k < missing && standing; k += 1) {
     cars.get(standing.track.lane)?.push({ etaS: 0, waitedS: 0 });
   }
   for (let k = missing; k < excess; k += 1) {
     const [longest] = accounts
-      .map(({ track }) => ({ list: cars.get(track.lane) ?? [], least: track.stands ? 1 : 0 }))
+      .map(({ track }) => ({ list: cars.get(track.lane) ?? [], least: track.isStopped ? 1 : 0 }))
       .filter(({ list, least }) => list.length > least)
       .sort((a, b) => b.list.length - a.list.length);
     longest?.list.shift();
@@ -185,7 +185,7 @@ interface LoopAccount {
   /** Number of vehicles that departed from this lane but were assigned to another lane. */
   readonly excess: number;
   /** Number of vehicles that fit between the advance loop and the stop line. */
-  readonly room: number;
+  readonly capacity: number;
 }
 
 /**
@@ -195,35 +195,40 @@ interface LoopAccount {
 const trackLoopLane = (
   told: LaneStep,
   loops: readonly LoopReading[],
-  came: number,
+  arrived: number,
 ): LoopAccount => {
-  const { was, stepS, speedOf, lane } = told;
+  const { previous, stepS, speedOf, lane } = told;
   const line = loops.find(({ place }) => place === 'stopLine');
   const advance = loops.find(({ place }) => place === 'advance');
   const left = line?.passed ?? 0;
-  const cars = driveFreely(was.cars, stepS)
+  const cars = driveFreely(previous.cars, stepS)
     .map(({ etaS, waitedS }) => {
       if (etaS > 0) return { etaS, waitedS };
       return { etaS: 0, waitedS: etaS > -stepS ? waitedS : waitedS + stepS };
     })
     .slice(left);
-  for (let k = 0; k < came; k += 1) {
+  for (let k = 0; k < arrived; k += 1) {
     cars.push({ etaS: (advance?.distanceM ?? 0) / speedOf(lane), waitedS: 0 });
   }
-  const stands = (line?.occupancy ?? 0) >= COVERED_OCCUPANCY;
-  if (stands && cars[0]?.etaS !== 0) cars.unshift({ etaS: 0, waitedS: stepS });
+  const isStopped = (line?.occupancy ?? 0) >= COVERED_OCCUPANCY;
+  if (isStopped && cars[0]?.etaS !== 0) cars.unshift({ etaS: 0, waitedS: stepS });
   const isEmpty = line !== undefined && line.occupancy === 0 && line.gapS > EMPTY_S;
   let missing = 0;
   while (isEmpty && cars[0] && cars[0].waitedS > EMPTY_S) {
     cars.shift();
     missing += 1;
   }
-  const fullS = advance && advance.occupancy >= COVERED_OCCUPANCY ? was.fullS + stepS : 0;
+  const fullS = advance && advance.occupancy >= COVERED_OCCUPANCY ? previous.fullS + stepS : 0;
   if (advance && fullS >= FULL_S) {
     const least = Math.floor(advance.distanceM / VEHICLE_SPACE_M / advance.lanes.length);
     while (cars.length < least) cars.push({ etaS: 0, waitedS: 0 });
   }
-  const excess = Math.max(0, left - was.cars.length);
-  const room = advance ? Math.ceil(advance.distanceM / VEHICLE_SPACE_M) : CARS_MAX;
-  return { track: finishStep(told, { cars, fullS, stands, left, came }), missing, excess, room };
+  const excess = Math.max(0, left - previous.cars.length);
+  const capacity = advance ? Math.ceil(advance.distanceM / VEHICLE_SPACE_M) : CARS_MAX;
+  return {
+    track: finishStep(told, { cars, fullS, isStopped, left, arrived }),
+    missing,
+    excess,
+    capacity,
+  };
 };

@@ -21,10 +21,10 @@ export const waitingPeople = (
 ): TrafficEstimate['lanes'] => {
   const called = calledIn(read);
   return known
-    .filter(({ group, heldS }) => heldS > 0 && called.has(group))
-    .map(({ group, heldS }) => ({
+    .filter(({ group, waitAtRedS }) => waitAtRedS > 0 && called.has(group))
+    .map(({ group, waitAtRedS }) => ({
       lane: `${CROSSING_SENSOR_PREFIX}${group}`,
-      vehicles: [{ groups: [group], etaS: 0, waitedS: heldS }],
+      vehicles: [{ groups: [group], etaS: 0, waitedS: waitAtRedS }],
     }));
 };
 
@@ -39,7 +39,7 @@ export const newCalls = (
 ): string[] => {
   const called = calledIn(read);
   const isHeld = (states: readonly GroupState[], id: string) =>
-    states.some(({ group, heldS }) => group === id && heldS > 0);
+    states.some(({ group, waitAtRedS }) => group === id && waitAtRedS > 0);
   return groups
     .filter(({ id, onCall }) => onCall && called.has(id) && isHeld(now, id) && !isHeld(before, id))
     .map(({ id }) => id);

@@ -25,10 +25,10 @@ export const recallVehicles = (
 ): TrafficEstimate['lanes'] => {
   const asked = groups.filter(({ recall }) => recall).map(({ id }) => id);
   return known
-    .filter(({ group, darkS }) => darkS > 0 && (asked.includes(group) || unsensed.includes(group)))
-    .map(({ group, darkS }) => ({
+    .filter(({ group, redS }) => redS > 0 && (asked.includes(group) || unsensed.includes(group)))
+    .map(({ group, redS }) => ({
       lane: `recall ${group}`,
-      vehicles: [{ groups: [group], etaS: 0, waitedS: darkS }],
+      vehicles: [{ groups: [group], etaS: 0, waitedS: redS }],
     }));
 };
 

@@ -36,10 +36,10 @@ export interface Wait {
 export interface GroupState {
   readonly group: string;
   /** Elapsed green time and elapsed red time of the signal group, in seconds. */
-  readonly litS: number;
-  readonly darkS: number;
+  readonly greenS: number;
+  readonly redS: number;
   /** Time for which the signal group's first vehicle has been stopped at red, in seconds. */
-  readonly heldS: number;
+  readonly waitAtRedS: number;
   /**
    * Remaining time for which the signal group's vehicles are assumed not to move, in seconds: at
    * any green (`stuckS`) and at a permissive green (`barredS`).
@@ -50,7 +50,7 @@ export interface GroupState {
    * True if the sensors have lost track of a vehicle approaching this signal group since its last
    * green.
    */
-  readonly isDoubted?: boolean;
+  readonly hasMissingVehicle?: boolean;
   /** Mean arrivals per second over the last few minutes. */
   readonly flow: number;
 }
@@ -114,9 +114,9 @@ export const initialEstimatorState = ({
   groups: groups
     .map(({ id: group }) => ({
       group,
-      litS: 0,
-      darkS: 0,
-      heldS: 0,
+      greenS: 0,
+      redS: 0,
+      waitAtRedS: 0,
       stuckS: 0,
       barredS: 0,
       flow: 0,
@@ -147,9 +147,10 @@ export const estimateTraffic = (
     const { group } = known;
     const first = (crossings.get(group) ?? 0) > 0 ? WAITING_PEOPLE : seen.firsts.get(group);
     const after = nextGroupState(known, { first, lamp: lamps[group] ?? 'red', stepS: read.stepS });
-    const came = (seen.came.get(group) ?? 0) / read.stepS;
-    const isDoubted = after.darkS > 0 && (known.isDoubted === true || missed.has(group));
-    return { ...after, isDoubted, flow: known.flow + (came - known.flow) / steps };
+    const arrived = (seen.arrived.get(group) ?? 0) / read.stepS;
+    const hasMissingVehicle =
+      after.redS > 0 && (known.hasMissingVehicle === true || missed.has(group));
+    return { ...after, hasMissingVehicle, flow: known.flow + (arrived - known.flow) / steps };
   });
   const of = (is: (known: GroupState) => boolean) => groups.filter(is).map(({ group }) => group);
   return {
@@ -175,7 +176,7 @@ export const estimateTraffic = (
 
 /** The first vehicle on a lane, recorded for each signal group that it may need. */
 interface FirstVehicle {
-  readonly stands: boolean;
+  readonly isStopped: boolean;
   /** True if no other vehicle can be between this vehicle and the stop line. */
   readonly isNear: boolean;
 }
@@ -184,7 +185,7 @@ interface FirstVehicle {
  * Pedestrians who remain at a crossing during green may be waiting for a companion, so they do not
  * mark the signal group as blocked.
  */
-const WAITING_PEOPLE: FirstVehicle = { stands: true, isNear: false };
+const WAITING_PEOPLE: FirstVehicle = { isStopped: true, isNear: false };
 
 /** The observations from one step of readings, independent of the sensor type. */
 interface StepObservation {
@@ -194,7 +195,7 @@ interface StepObservation {
   readonly lanes: TrafficEstimate['lanes'];
   readonly firsts: ReadonlyMap<string, FirstVehicle>;
   /** Number of vehicles that arrived for each signal group. */
-  readonly came: ReadonlyMap<string, number>;
+  readonly arrived: ReadonlyMap<string, number>;
   readonly inside: number;
 }
 
@@ -214,20 +215,20 @@ const observeVehicles = (
   }));
   const lanes: TrafficEstimate['lanes'] = [];
   const firsts = new Map<string, FirstVehicle>();
-  const came = new Map<string, number>();
+  const arrived = new Map<string, number>();
   near.forEach((reading, k) => {
     const { lane, group, vehicle, speedMps, distanceM } = reading;
-    if (!waited.has(vehicle)) came.set(group, (came.get(group) ?? 0) + 1);
+    if (!waited.has(vehicle)) arrived.set(group, (arrived.get(group) ?? 0) + 1);
     if (lanes.at(-1)?.lane !== lane) {
       lanes.push({ lane, vehicles: [] });
-      firsts.set(group, { stands: speedMps < STANDING_MPS, isNear: distanceM < FIRST_M });
+      firsts.set(group, { isStopped: speedMps < STANDING_MPS, isNear: distanceM < FIRST_M });
     }
     const etaS = etaOf(reading, speedOf(lane));
     const waitedS = waits[k]?.waitedS ?? 0;
     lanes.at(-1)?.vehicles.push({ groups: [group], etaS, waitedS });
   });
   const { waitsInside, inside } = observeInside(before, vehicles, stepS);
-  return { waits, waitsInside, tracks: [], lanes, firsts, came, inside };
+  return { waits, waitsInside, tracks: [], lanes, firsts, arrived, inside };
 };
 
 /**
@@ -256,25 +257,25 @@ const observeInside = (
 
 const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
   const firsts = new Map<string, FirstVehicle>();
-  const came = new Map<string, number>();
+  const arrived = new Map<string, number>();
   const lanes = tracks.map((track) => {
-    const { lane, groups, needs, cars, behind, stands } = track;
-    const isKnown = needs.length < groups.length;
-    const vehicles = [...cars, ...behind].map(({ etaS, waitedS }, k) => ({
-      groups: k === 0 && isKnown ? [...needs] : [turnOf(track, k)],
+    const { lane, groups, candidateGroups, cars, sharedVehicles, isStopped } = track;
+    const isKnown = candidateGroups.length < groups.length;
+    const vehicles = [...cars, ...sharedVehicles].map(({ etaS, waitedS }, k) => ({
+      groups: k === 0 && isKnown ? [...candidateGroups] : [turnOf(track, k)],
       etaS: Math.max(0, etaS),
       waitedS,
     }));
     for (const group of groups) {
-      came.set(group, (came.get(group) ?? 0) + track.came * turnShare(track, group));
+      arrived.set(group, (arrived.get(group) ?? 0) + track.arrived * turnShare(track, group));
       const isFor = cars.length > 0 && vehicles[0]?.groups.includes(group);
-      if (isFor) firsts.set(group, { stands, isNear: true });
+      if (isFor) firsts.set(group, { isStopped, isNear: true });
     }
     return { lane, vehicles };
   });
   const occupied = lanes.filter(({ vehicles }) => vehicles.length > 0);
   const inside = tracks.filter(mayBeInside).length;
-  return { waits: [], waitsInside: [], tracks, lanes: occupied, firsts, came, inside };
+  return { waits: [], waitsInside: [], tracks, lanes: occupied, firsts, arrived, inside };
 };
 
 const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
@@ -301,17 +302,17 @@ const nextGroupState = (
   const { first, lamp, stepS } = seen;
   const stuckS = Math.max(0, known.stuckS - stepS);
   const barredS = Math.max(0, known.barredS - stepS);
-  const stands = first?.stands === true;
+  const isStopped = first?.isStopped === true;
   if (lamp !== 'green' && lamp !== 'greenPermissive') {
-    const heldS = stands ? known.heldS + stepS : first ? known.heldS : 0;
-    const darkS = isLit(lamp) ? known.darkS : known.darkS + stepS;
-    return { ...known, litS: 0, darkS, heldS, stuckS, barredS };
+    const waitAtRedS = isStopped ? known.waitAtRedS + stepS : first ? known.waitAtRedS : 0;
+    const redS = isLit(lamp) ? known.redS : known.redS + stepS;
+    return { ...known, greenS: 0, redS, waitAtRedS, stuckS, barredS };
   }
-  const litS = known.litS + stepS;
-  const lit = { ...known, litS, darkS: 0, heldS: 0, stuckS, barredS };
+  const greenS = known.greenS + stepS;
+  const lit = { ...known, greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
   if (!first?.isNear) return lit;
-  if (!stands) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
-  if (litS < STUCK_AFTER_S) return lit;
+  if (!isStopped) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
+  if (greenS < STUCK_AFTER_S) return lit;
   return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };
 };
 
@@ -329,10 +330,10 @@ const overdueGroups = (
       .map(({ id }) => id),
   );
   const heldMaxS = (group: string) => (crossings.has(group) ? DARK_S_MAX : HELD_S_MAX);
-  const lateS = ({ group, heldS, darkS, stuckS, isDoubted }: GroupState) =>
+  const lateS = ({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }: GroupState) =>
     Math.max(
-      stuckS > 0 ? 0 : heldS - heldMaxS(group),
-      isDoubted || unsensed.has(group) ? darkS - DARK_S_MAX : 0,
+      stuckS > 0 ? 0 : waitAtRedS - heldMaxS(group),
+      hasMissingVehicle || unsensed.has(group) ? redS - DARK_S_MAX : 0,
     );
   return groups
     .filter((known) => lateS(known) > 0)
