@@ -1,29 +1,29 @@
-/** The list of standing alarms of a district as people read it: in `greenwave status` and the page. */
+/** Formats the active alarms of a district for `greenwave status` and the web UI. */
 import { type Alarm, type AlarmKind, alarmTable, type DistrictAlarm } from './alarms.ts';
 
-/** What is wrong, after the name of what it is about. */
+/** Description of each alarm kind. It is printed after the name of the affected component. */
 const MEANINGS: Readonly<Record<AlarmKind, string>> = {
-  lampsLatched: 'flashes red after a fault',
-  lampsMismatched: 'has a lamp driver with another district file',
+  lampsLatched: 'is flashing red after a fault',
+  lampsMismatched: 'has a lamp driver with a different district file',
   storeFailed: 'cannot use its store',
   entriesLost: 'has committed entries that the leader lacks',
   lampsLost: 'has no lamp driver',
   sensorFailed: 'has failed',
-  sensorsSilent: 'has silent sensors',
+  sensorsSilent: 'receives no sensor readings',
   nodeLost: 'has failed',
-  leaderless: 'follows no leader',
+  leaderless: 'has no leader',
 };
 
-/** The alarm in words, such as `n4 has failed`. Of unknown kinds there is only the name. */
+/** Formats an alarm, such as `n4 has failed`. An unknown alarm kind is printed by its name. */
 export const alarmText = ({ alarm, about, nodes }: SharedAlarm): string =>
   `${about ?? nodes.join(', ')} ${MEANINGS[alarm as AlarmKind] ?? alarm}`;
 
-/** An alarm about one thing, with all nodes that raised it. */
+/** An alarm about one component, with all nodes that raised it. */
 export type SharedAlarm = Alarm & { readonly nodes: readonly string[] };
 
 /**
- * The list for people: urgent alarms first, then by age. What several nodes say of the same thing is
- * one row; it counts as acknowledged when one of them knows of an acknowledgement.
+ * Merges alarms of the same kind and subject into one row, and sorts the rows: urgent alarms first,
+ * then oldest first. A row counts as acknowledged if any of its alarms is acknowledged.
  */
 export const alarmRows = (alarms: readonly DistrictAlarm[]): SharedAlarm[] => {
   const rows = new Map<string, SharedAlarm>();
@@ -39,6 +39,9 @@ export const alarmRows = (alarms: readonly DistrictAlarm[]): SharedAlarm[] => {
   return [...rows.values()].sort((a, b) => rank(a) - rank(b) || a.sinceMs - b.sinceMs);
 };
 
-/** Whether nothing ends an alarm of this kind by itself. Of unknown kinds that is not known. */
+/**
+ * Returns true if alarms of this kind never clear without an operator. Returns false for unknown
+ * kinds.
+ */
 export const isUrgent = (alarm: string): boolean =>
   Object.hasOwn(alarmTable, alarm) && alarmTable[alarm as AlarmKind] === 'urgent';

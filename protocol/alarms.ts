@@ -1,44 +1,48 @@
 /**
- * Standing alarms: the list of what is wrong now. Each node keeps its own, and writes a journal line
- * when an alarm is raised, acknowledged or ended. The list of a district is made of those lines by
- * the same function.
+ * Active alarms. Each node maintains its own list and writes a journal line when an alarm is
+ * raised, acknowledged or ended. The district's list is built from those lines with the same
+ * function.
  *
- * An alarm is identified by the node that raised it, its kind and what it is about. Several nodes
- * miss the same lost node, and each says so, because none of them can know that the others do.
+ * An alarm is identified by the node that raised it, its kind and its subject. If a node fails,
+ * several peers each raise an alarm, because none of them can know whether the others have done so.
  */
 import { type Static, Type } from './schema.ts';
 
-/** The kinds of alarms. `urgent`: nothing ends this by itself, so somebody has to go there. */
+/**
+ * Severity of each alarm kind. An `urgent` alarm never clears by itself and requires a site visit.
+ */
 export const alarmTable = {
   /** The lamp driver latched the intersection to flashing red. */
   lampsLatched: 'urgent',
-  /** Node and lamp driver have different descriptions of the intersection. */
+  /** The node and its lamp driver have different descriptions of the intersection. */
   lampsMismatched: 'urgent',
-  /** The store cannot be written or read, so the node votes no more, or will be another voter. */
+  /**
+   * The store cannot be written or read, so the node stops voting or returns as a different voter.
+   */
   storeFailed: 'urgent',
   /** The leader lacks committed entries that this node has. */
   entriesLost: 'urgent',
   /** The lamp driver is not connected. */
   lampsLost: 'passing',
-  /** One sensor is silent, always occupied, or reports the impossible. */
+  /** A sensor shows no activity, is permanently occupied, or reports implausible counts. */
   sensorFailed: 'passing',
-  /** No sensor of the intersection reports anything any more. */
+  /** All sensors of the intersection have stopped reporting. */
   sensorsSilent: 'passing',
   /** Another node has failed. */
   nodeLost: 'passing',
-  /** The node follows no leader. */
+  /** The node has no leader. */
   leaderless: 'passing',
 } as const satisfies Record<string, 'urgent' | 'passing'>;
 export type AlarmKind = keyof typeof alarmTable;
 
-/** The most alarms that one node keeps. More would be of the same cause. */
+/** Maximum number of active alarms per node. Further alarms would have the same cause. */
 export const ALARMS_MAX = 100;
-/** The longest reason that a node keeps, in characters. */
+/** Maximum length of an alarm's reason, in characters. */
 export const REASON_CHARS_MAX = 300;
 
 /**
- * `alarm`: its kind, as a text, because later releases may know more of them. `about`: the
- * intersection, sensor or other node that it is about.
+ * Fields that describe an alarm. `alarm` is the kind; it is a free string because later releases
+ * may add kinds. `about` is the affected intersection, sensor or peer.
  */
 export const alarmFields = {
   alarm: Type.String({ maxLength: 64 }),
@@ -46,18 +50,21 @@ export const alarmFields = {
   reason: Type.Optional(Type.String({ maxLength: REASON_CHARS_MAX })),
 };
 
-/** `sinceMs`: when it was raised, in Unix time. `by`: the operator who acknowledged it. */
+/**
+ * An active alarm. `sinceMs` is the Unix time at which it was raised, and `by` is the operator who
+ * acknowledged it.
+ */
 export const alarmSchema = Type.Object({
   ...alarmFields,
   sinceMs: Type.Number(),
   by: Type.Optional(Type.String({ maxLength: 64 })),
 });
-/** An alarm that stands, as its node keeps it. */
+/** An active alarm in the list of one node. */
 export type Alarm = Static<typeof alarmSchema>;
-/** The same in the list of a district. */
+/** An active alarm in the district's list, with the node that raised it. */
 export type DistrictAlarm = Alarm & { readonly node: string };
 
-/** A journal line about an alarm, without its time. */
+/** A journal line about an alarm, without its timestamp. */
 export interface AlarmChange {
   readonly node: string;
   readonly standing: 'raised' | 'acknowledged' | 'ended';
@@ -72,7 +79,10 @@ const isSame = (
   { node, alarm, about }: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
 ): boolean => one.alarm === alarm && one.about === about && one.node === node;
 
-/** The list after a change at the time `t`. An alarm that is raised again keeps its first time. */
+/**
+ * Returns the alarm list after a change at time `t`. An alarm that is raised again keeps its
+ * original timestamp.
+ */
 export const alarmsAfter = (
   alarms: readonly DistrictAlarm[],
   { standing, node, alarm, about, reason, by }: AlarmChange,

@@ -1,10 +1,13 @@
 /**
- * Assertions that stay on in production. They are for our own mistakes only; those of the network
- * and of operators are handled without an exception. A failed assertion ends in fail-safe lamps,
- * because a wrong green is worse than no green.
+ * Assertions and configuration errors. Assertions stay enabled in production and are only for bugs
+ * in Greenwave; network errors and invalid operator input are handled without them. A failed
+ * assertion puts the lamps into their fail-safe state, because a wrong green is worse than no
+ * green.
  */
 
-/** A bug in Greenwave. Never thrown because of the content of a message, a file or a disk. */
+/**
+ * Indicates a bug in Greenwave. The content of a message, a file or a disk never causes this error.
+ */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }
@@ -14,13 +17,19 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
-/** A mistake of the operator, with its place: the path from the root of the file. */
+/**
+ * A validation error in a district file, a plan or other configuration. `path` locates the invalid
+ * value, starting at the root of the file, and `message` describes the error.
+ */
 export interface Problem {
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
-/** All mistakes of the operator together. `createNode` throws it before anything starts. */
+/**
+ * Thrown by `createNode` and `runNode` if the configuration is invalid, before the node starts.
+ * `problems` lists all validation errors, and the message has one line for each.
+ */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly problems: readonly Problem[];
@@ -31,7 +40,7 @@ export class ConfigError extends Error {
   }
 }
 
-/** `['a', 2, 'b']` → `a[2].b`, as an operator would write the path. */
+/** Formats a path in JavaScript notation: `['a', 2, 'b']` becomes `a[2].b`. */
 export const pathText = (path: readonly (string | number)[]): string =>
   path.reduce<string>(
     (text, key) => (typeof key === 'number' ? `${text}[${key}]` : text ? `${text}.${key}` : key),

@@ -1,9 +1,15 @@
-/** Reads lines and names of tables of text, as spreadsheets, databases and people write them. */
+/**
+ * Parses CSV lines and normalises column names, as exported by spreadsheets and databases or
+ * written by hand.
+ */
 
-/** What two names have in common that differ only in capitals, spaces and signs. */
+/**
+ * Normalises a name by converting it to lower case and removing everything except letters and
+ * digits.
+ */
 export const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 
-/** The values of a line. Those in quotes may contain the separator. */
+/** Splits a line into fields. Quoted fields may contain the separator. */
 export const splitLine = (line: string, separator: string): string[] => {
   if (!line.includes('"')) return line.split(separator);
   const fields: string[] = [];
@@ -18,7 +24,10 @@ export const splitLine = (line: string, separator: string): string[] => {
   return fields;
 };
 
-/** The text in quotes that begins here, and where it ends. Two quotes in it mean one. */
+/**
+ * Parses the quoted field at `start`, and returns its text and end index. A doubled quote is an
+ * escaped quote.
+ */
 const quotedAt = (line: string, start: number): [string, number] => {
   const [all = '"', text = ''] = /"((?:[^"]|"")*)"?/.exec(line.slice(start)) ?? [];
   return [text.replaceAll('""', '"'), start + all.length];

@@ -1,10 +1,10 @@
 /**
- * Digests of plain JSON values, by which nodes notice that they are configured differently. The
- * hash is FNV-1a with 64 bits (Fowler, Noll, Vo). It protects against mistakes, not against
- * attackers.
+ * Digests of plain JSON values, which nodes compare to detect configuration differences. The hash
+ * is 64-bit FNV-1a (Fowler, Noll, Vo). It detects accidental differences but is not
+ * cryptographically secure.
  */
 
-/** JSON with the keys of every object sorted, so that equal values give equal text. */
+/** Serialises a value as JSON with sorted object keys, so that equal values produce equal text. */
 export const canonicalJson = (value: unknown): string => {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   if (value === null || typeof value !== 'object') return JSON.stringify(value) ?? 'null';
@@ -15,9 +15,12 @@ export const canonicalJson = (value: unknown): string => {
   return `{${fields.join(',')}}`;
 };
 
-/** 16 hexadecimal digits that are equal for equal JSON values. */
+/**
+ * Computes the digest of a JSON value, as 16 hexadecimal digits. Equal values have equal digests.
+ */
 export const digestOf = (value: unknown): string => {
-  // In halves, because a BigInt for each byte is slow. The prime is 2^40 + 0x1b3.
+  // The hash is computed in two 32-bit halves, because a BigInt operation per byte is slow. The FNV
+  // prime is 2^40 + 0x1b3.
   let high = 0xcbf29ce4;
   let low = 0x84222325;
   for (const byte of new TextEncoder().encode(canonicalJson(value))) {

@@ -1,8 +1,8 @@
 /**
- * What nodes and lamp drivers tell `greenwave metrics` on their host: figures of this moment, and
- * counts since the process started. A reader adds and compares them; nothing here is a rate.
+ * The status that nodes and lamp drivers report to `greenwave metrics` on their host: gauges, and
+ * counters since the start of the process. The status contains no rates; the reader computes them.
  *
- * The reader may be of another release. It ignores fields that it does not know, and new fields are
+ * The reader may belong to a different release. It ignores unknown fields, and new fields must be
  * optional.
  */
 import { alarmSchema } from './alarms.ts';
@@ -14,15 +14,15 @@ const name = Type.String({ maxLength: 200 });
 
 export const processFiguresSchema = Type.Object(
   {
-    pid: Type.Integer({ description: 'The process id, as the process sees it.' }),
-    cpuS: Type.Number({ description: 'Processor time since its start. In seconds.' }),
-    memoryBytes: Type.Number({ description: 'Resident memory.' }),
+    pid: Type.Integer({ description: 'Process id, in the process’s own PID namespace.' }),
+    cpuS: Type.Number({ description: 'CPU time since the process started, in seconds.' }),
+    memoryBytes: Type.Number({ description: 'Resident memory, in bytes.' }),
     lateMs: Type.Number({
       description:
-        'The greatest lateness of its regular timer in the last minute or two. In milliseconds.',
+        'Maximum delay of the process’s periodic timer in the last one to two minutes, in milliseconds.',
     }),
   },
-  { description: 'Figures of a process.' },
+  { description: 'Resource usage of a process.' },
 );
 export type ProcessFigures = Static<typeof processFiguresSchema>;
 
@@ -36,42 +36,44 @@ export const nodeStatusSchema = Type.Object({
   leader: Type.Optional(name),
   term: count,
   commit: count,
-  /** Nodes in the view, with this one. */
+  /** Number of nodes in the membership view, including this node. */
   inView: count,
-  /** φ of each peer that this node monitors. */
+  /** Suspicion level (φ) of each peer that this node monitors. */
   phi: recordOf(Type.Number()),
-  /** How exactly the cluster's time is known. Absent while nothing is known of it. */
+  /** Error bound of the node's estimate of the cluster time. Absent while there is no estimate. */
   clockBoundMs: Type.Optional(Type.Number()),
-  /** Sensors, and how many of them have failed. */
+  /** Total number of sensors (`sensors`) and number of failed sensors (`failedSensors`). */
   sensors: count,
   failedSensors: count,
   elections: count,
-  /** Stages that turned green, by control mode. */
+  /** Number of stages that turned green, by control mode. */
   greens: recordOf(count),
-  /** Greens that ended, by reason: `gapOut`, `maxOut` or `forceOff`. */
+  /** Number of greens that ended, by reason: `gapOut`, `maxOut` or `forceOff`. */
   greenEnds: recordOf(count),
-  /** Rejected messages, by reason. */
+  /** Number of rejected messages, by reason. */
   rejected: recordOf(count),
   sentBytes: count,
   receivedBytes: count,
   alarms: Type.Array(alarmSchema),
-  /** What stands by order at the intersection. */
+  /** Active operator overrides at the intersection. */
   orders: Type.Optional(
     Type.Array(
       Type.Object({
         order: name,
         of: Type.Optional(Type.String()),
-        untilMs: Type.Optional(Type.Number({ description: 'In Unix time.' })),
+        untilMs: Type.Optional(
+          Type.Number({ description: 'Expiry time, in milliseconds since the Unix epoch.' }),
+        ),
       }),
     ),
   ),
 });
-/** The one line that a node writes to whoever connects to its status socket. */
+/** The single line that a node writes to each client of its status socket. */
 export type NodeStatus = Static<typeof nodeStatusSchema>;
 
 const status = schemaCheck(nodeStatusSchema);
 
-/** Parses the line of a node; undefined when it is invalid. Never throws. */
+/** Parses a node's status line. Returns undefined if the line is invalid, and never throws. */
 export const readNodeStatus = (text: string): NodeStatus | undefined => {
   try {
     const value: unknown = JSON.parse(text);

@@ -1,17 +1,24 @@
 /**
- * Decodes text files as people save them: UTF-8 and UTF-16, with or without a byte order mark, and
- * XML in the encoding that it declares.
+ * Decodes user-supplied text files: UTF-8 and UTF-16 with or without a byte order mark, and XML in
+ * its declared encoding.
  *
- * A file in another code page is rejected, with the place. Read as UTF-8 it would still parse, but
- * with wrong names, and its nodes would not agree with those that have a correct copy.
+ * A file in any other code page is rejected with the line number of the first invalid byte. Decoded
+ * as UTF-8, such a file would still parse but contain corrupted names, so its nodes would disagree
+ * with nodes that have a correct copy.
  */
 
-/** A file cannot be decoded. The message follows its name, and says what to do. */
+/**
+ * Thrown if a file cannot be decoded. The message is written to follow the file name, and includes
+ * the remedy.
+ */
 export class EncodingError extends Error {
   override readonly name = 'EncodingError';
 }
 
-/** What Windows-1252 has where Latin-1 has control characters. Node.js 20 decodes it as Latin-1. */
+/**
+ * The Windows-1252 characters for bytes 0x80 to 0x9F, which are control characters in Latin-1.
+ * Node.js 20 wrongly decodes Windows-1252 as Latin-1.
+ */
 const WINDOWS_1252 = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
 
 const asWindows1252 = (text: string): string =>
@@ -19,19 +26,22 @@ const asWindows1252 = (text: string): string =>
 
 type Decoder = InstanceType<typeof TextDecoder>;
 
-/** Decodes a file in pieces. The first one must hold the XML declaration, if there is one. */
+/** Decodes a file in chunks. The first chunk must contain the XML declaration, if there is one. */
 export class InputDecoder {
   #decoder: Decoder | undefined;
   #line = 1;
 
-  /** Throws `EncodingError`. */
+  /** Decodes the next chunk. Throws `EncodingError` if the bytes are invalid. */
   write(bytes: Uint8Array): string {
     if (bytes.length === 0) return '';
     this.#decoder ??= decoderFor(bytes);
     return this.#decode(this.#decoder, bytes, true);
   }
 
-  /** To be called once, after the last piece. Throws `EncodingError` if a character is cut off. */
+  /**
+   * Flushes the decoder; call it once, after the last chunk. Throws `EncodingError` if the last
+   * character is truncated.
+   */
   end(): string {
     return this.#decoder ? this.#decode(this.#decoder, new Uint8Array(), false) : '';
   }
@@ -58,14 +68,14 @@ export class InputDecoder {
     }
     const sign = asWindows1252(String.fromCharCode(byte));
     return new EncodingError(
-      `it is not saved as UTF-8, but in another code page; in Windows-1252, line ${line} has “${sign}” there. Save it as UTF-8`,
+      `the file is not encoded in UTF-8: line ${line} contains a byte that is “${sign}” in Windows-1252. Save it as UTF-8`,
     );
   }
 }
 
 const linesIn = (text: string): number => text.match(/\r\n|\r|\n/g)?.length ?? 0;
 
-/** Decodes a whole file. Throws `EncodingError`. */
+/** Decodes a whole file. Throws `EncodingError` if the bytes are invalid. */
 export const decodeText = (bytes: Uint8Array): string => {
   const decoder = new InputDecoder();
   return decoder.write(bytes) + decoder.end();
@@ -77,13 +87,13 @@ const decoderFor = (head: Uint8Array): Decoder => {
     return new TextDecoder(encoding, { fatal: true });
   } catch {
     const name = encoding.slice(0, 40);
-    throw new EncodingError(`its encoding (${name}) is not supported; save it as UTF-8`);
+    throw new EncodingError(`unsupported encoding (${name}); save the file as UTF-8`);
   }
 };
 
 /**
- * The encoding by the byte order mark. Without one, JSON and XML in UTF-16 are recognised because
- * they begin with an ASCII character, of which one byte is zero.
+ * Detects a Unicode encoding from the byte order mark. UTF-16 JSON and XML without a byte order
+ * mark are also detected, because they start with an ASCII character, which has one zero byte.
  */
 const unicodeIn = ([a, b, c, d]: Uint8Array): string | undefined => {
   if (a === 0xef && b === 0xbb && c === 0xbf) return 'utf-8';
@@ -93,10 +103,13 @@ const unicodeIn = ([a, b, c, d]: Uint8Array): string | undefined => {
   return (a === 0xfe && b === 0xff) || (a === 0 && b !== undefined) ? 'utf-16be' : undefined;
 };
 
-/** An XML declaration is within this many bytes. */
+/** Number of leading bytes that are searched for an XML declaration. */
 const DECLARATION_BYTES_MAX = 200;
 
-/** The encoding that an XML file declares. It is not UTF-16, because the declaration was readable. */
+/**
+ * Returns the encoding in an XML declaration. A declared UTF-16 is ignored, because a declaration
+ * that is readable as ASCII cannot be UTF-16.
+ */
 const declaredIn = (head: Uint8Array): string | undefined => {
   const text = String.fromCharCode(...head.subarray(0, DECLARATION_BYTES_MAX));
   const [, encoding] = /^\s*<\?xml\s[^>]*?\bencoding\s*=\s*["']([^"']*)["']/.exec(text) ?? [];

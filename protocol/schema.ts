@@ -1,11 +1,14 @@
-/** Builds schemas with TypeBox: one declaration gives both a JSON Schema and a TypeScript type. */
+/**
+ * Builds schemas with TypeBox, so that one declaration provides both a JSON Schema and a TypeScript
+ * type.
+ */
 import type { Static, TObject, TObjectOptions, TProperties, TSchema, TUnsafe } from 'typebox';
 import { Type } from './typebox.ts';
 
 export type { Static, TSchema };
 export { Type };
 
-/** An object with any keys, whose values all have one schema. */
+/** Creates the schema of an object with arbitrary keys whose values all match one schema. */
 export const recordOf = <V extends TSchema>(
   value: V,
   options: TObjectOptions = {},
@@ -16,7 +19,7 @@ export const recordOf = <V extends TSchema>(
     patternProperties: { '^.*$': value },
   });
 
-/** An object with the same fields as `schema`, all of them optional. */
+/** Creates a schema with the same fields as `schema`, all of them optional. */
 export const partOf = <O extends TObject>(schema: O): TUnsafe<Partial<Static<O>>> => {
   const fields = Object.entries(schema.properties).map(([name, field]) => [
     name,
@@ -27,7 +30,10 @@ export const partOf = <O extends TObject>(schema: O): TUnsafe<Partial<Static<O>>
   );
 };
 
-/** An object with the fields of `base` and others. One of the same name replaces that of `base`. */
+/**
+ * Creates a schema with the fields of `base` plus `fields`. A field with the same name replaces the
+ * one in `base`.
+ */
 export const extended = <B extends TProperties, F extends TProperties>(
   base: TObject<B>,
   fields: F,

@@ -1,10 +1,11 @@
 /**
- * What a node forecasts of its signals: for each signal group when it turns green, and when its green
- * ends. The fields are those of SAE J2735 (SPaT: minEndTime, maxEndTime, likelyTime, confidence) and
- * of RSMP's status S0025.
+ * Signal timing forecasts: the next start and end of green for each signal group. The fields
+ * correspond to those of SAE J2735 (SPaT: minEndTime, maxEndTime, likelyTime, confidence) and RSMP
+ * status S0025.
  *
- * Times count from the message, because the clocks of hosts differ. They are rounded outwards to
- * tenths of a second, as in SPaT, so they hold for a message that took some milliseconds.
+ * Times are relative to the message, because host clocks differ. As in SPaT, they have a resolution
+ * of a tenth of a second. They are rounded outwards, so the bounds still hold after a few
+ * milliseconds of network delay.
  */
 import { type Static, Type } from './schema.ts';
 
@@ -17,10 +18,10 @@ export const expectedChangeSchema = Type.Object({
   confidence: Type.Optional(Type.Integer({ minimum: 0, maximum: 100 })),
 });
 /**
- * When a signal group changes, in milliseconds from now. It comes neither before `earliestMs` nor
- * after `latestMs`, unless something new happens: a preemption, an operator's command, a fault.
- * Without `latestMs` nobody knows whether it comes at all. `confidence`: in how many of a hundred
- * cases it comes within two seconds of `likelyMs`.
+ * The forecast time of a signal change, in milliseconds from now. The change occurs between
+ * `earliestMs` and `latestMs` unless a preemption, an operator command or a fault intervenes. If
+ * `latestMs` is absent, the change may not occur at all. `confidence` is the probability, in
+ * percent, that the change occurs within two seconds of `likelyMs`.
  */
 export type ExpectedChange = Static<typeof expectedChangeSchema>;
 
@@ -31,17 +32,18 @@ export const groupForecastSchema = Type.Object({
   greenEnd: Type.Optional(expectedChangeSchema),
 });
 /**
- * A signal group. `greenStart`: when it turns green next. `greenEnd`: when its amber begins, after
- * this green or else after the next. Where one lacks, nothing is known about it.
+ * The forecast for one signal group. `greenStart` is the next start of green. `greenEnd` is the
+ * start of amber after the current green or, if the group is not green, after the next one. An
+ * absent field means that no forecast is available.
  */
 export type GroupForecast = Static<typeof groupForecastSchema>;
 
-/** A range of this length or less is one time. In milliseconds. */
+/** A range of at most this length is displayed as an exact time. */
 const SAME_MS = 1000;
 
 /**
- * A change as people read it: `9 s`; `about 9 s`, which is the likely time; or `after 9 s`, the
- * earliest one, where no other is known.
+ * Formats a forecast change: `9 s` for an exact time, `about 9 s` for the likely time, or `after 9
+ * s` if only the earliest time is available.
  */
 export const changeText = ({ earliestMs, latestMs, likelyMs }: ExpectedChange): string => {
   const text = `${Math.round((likelyMs ?? earliestMs) / 1000)} s`;

@@ -1,14 +1,14 @@
 /**
- * The protocol between a node and a lamp driver: one JSON object a line, over a Unix socket or TCP
- * on loopback.
+ * The protocol between a node and a lamp driver: one JSON object per line, over a Unix socket or
+ * loopback TCP.
  *
- * A node sends timelines: for each signal group a list of lamps and instants that ends in red. It
- * never sends "show this now", because a line that arrives late, or from a node that has died, must
- * do no harm. All instants are on the driver's monotonic clock, which a node learns through
- * `lamps.time`.
+ * A node sends timelines: for each signal group, a list of lamp states with end times, ending in
+ * red. There is no "show this now" command, because a line that arrives late, or from a node that
+ * has crashed, must do no harm. All timestamps refer to the driver's monotonic clock, which a node
+ * reads with `lamps.time`.
  *
- * Rejected: a list of states of the whole intersection, because a shared intersection has several
- * nodes.
+ * Rejected alternative: a list of states for the whole intersection. It does not work for a shared
+ * intersection, which has several nodes.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { processFiguresSchema } from '../host-status.ts';
@@ -17,9 +17,9 @@ import { schemaCheck } from '../schema-check.ts';
 import { lampSchema } from './lamp.ts';
 import { LATCHED_PREFIX } from './latch-refusal.ts';
 
-/** The most bytes of one line, in either direction. */
+/** Maximum size of one line in either direction, in bytes. */
 export const LAMP_LINE_BYTES_MAX = 65_536;
-/** The most steps in the timeline of one group. */
+/** Maximum number of steps in the timeline of one signal group. */
 export const TIMELINE_STEPS_MAX = 64;
 
 const closed = { additionalProperties: false };
@@ -31,21 +31,22 @@ export const clearSchema = Type.Object(
     proof: Type.Optional(
       Type.String({
         maxLength: 128,
-        description: 'The operator’s signature of the number in `lamps.prove`: Ed25519, base64url.',
+        description:
+          'The operator’s Ed25519 signature of the nonce from `lamps.prove`, in base64url.',
       }),
     ),
   },
   {
     ...closed,
     description:
-      'Asks to clear a latch. Only an operator who has inspected the intersection sends this, never a node.',
+      'Request to clear a latch. Sent only by an operator who has inspected the intersection, never by a node.',
   },
 );
 export type LampsClear = Static<typeof clearSchema>;
 
 /**
- * The text that an operator signs to clear a latch. Where operators have a key, the driver draws a
- * random number for each attempt.
+ * Returns the text that an operator signs to clear a latch. If an operator key is configured, the
+ * driver generates a new nonce for each attempt. Protocol constant: do not reword.
  */
 export const clearWord = (intersection: string, nonce: string): string =>
   `lamps.clear ${nonce} ${intersection}`;
@@ -56,13 +57,13 @@ export const proveSchema = Type.Object(
     intersection: idSchema,
     nonce: Type.String({
       maxLength: 64,
-      description: 'A new random number, valid for one attempt.',
+      description: 'Random nonce, valid for one attempt.',
     }),
   },
   {
     ...closed,
     description:
-      'Answers `lamps.clear` where operators have a key: the operator has to sign the number and ask again.',
+      'Response to `lamps.clear` if an operator key is configured. The operator must sign the nonce and repeat the request.',
   },
 );
 
@@ -71,31 +72,33 @@ export const clearedSchema = Type.Object(
     type: Type.Literal('lamps.cleared'),
     intersection: idSchema,
     reason: Type.Optional(
-      Type.String({ description: 'Why the intersection was latched. Absent if it was not.' }),
+      Type.String({
+        description: 'Cause of the latch. Absent if the intersection was not latched.',
+      }),
     ),
-    refused: Type.Optional(Type.String({ description: 'Why the latch was not cleared.' })),
+    refused: Type.Optional(Type.String({ description: 'Reason why the latch was not cleared.' })),
   },
-  { ...closed, description: 'Answers `lamps.clear`.' },
+  { ...closed, description: 'Response to `lamps.clear`.' },
 );
 
 const nodeSchema = Type.String({ minLength: 1, maxLength: 64 });
 const instantSchema = Type.Number({
-  description: 'Time on the monotonic clock of the driver. In milliseconds.',
+  description: 'Time on the driver’s monotonic clock, in milliseconds.',
 });
 const incarnationSchema = Type.Integer({
   minimum: 0,
-  description: 'Incarnation of the node. A higher one is later.',
+  description: 'Incarnation of the node. A higher number is newer.',
 });
 const lifeSchema = Type.Object(
   { incarnation: incarnationSchema, counter: Type.Integer({ minimum: 0 }) },
   {
     ...closed,
     description:
-      'The last sequence that was accepted from this node, in any incarnation. Only later ones are accepted. A node with a lower incarnation has to restart with a higher one.',
+      'The last sequence accepted from this node, in any incarnation. The driver accepts only newer sequences. A node with a lower incarnation must restart with a higher one.',
   },
 );
 const lampsSchema = recordOf(lampSchema, {
-  description: 'What each signal group of the intersection shows.',
+  description: 'Lamp state of each signal group of the intersection.',
 });
 
 export const timelineSchema = Type.Array(
@@ -104,7 +107,7 @@ export const timelineSchema = Type.Array(
     minItems: 1,
     maxItems: TIMELINE_STEPS_MAX,
     description:
-      'Successive lamps, each with the time at which it ends. The last lamp is red. Steps that are already over may be left out.',
+      'Successive lamp states, each with its end time. The last state is red. Steps that have already ended may be omitted.',
   },
 );
 export type Timeline = Static<typeof timelineSchema>;
@@ -118,13 +121,13 @@ export const enterSchema = Type.Object(
     intersection: idSchema,
     incarnation: incarnationSchema,
   },
-  { ...closed, description: 'A node introduces itself as serving this intersection.' },
+  { ...closed, description: 'Registers a node as serving this intersection.' },
 );
 export type LampsEnter = Static<typeof enterSchema>;
 
 export const askTimeSchema = Type.Object(
   { type: Type.Literal('lamps.time'), id: Type.Integer({ minimum: 0 }) },
-  { ...closed, description: 'A node asks for the driver’s time.' },
+  { ...closed, description: 'Request from a node for the driver’s time.' },
 );
 
 export const askProcessSchema = Type.Object(
@@ -132,7 +135,7 @@ export const askProcessSchema = Type.Object(
   {
     ...closed,
     description:
-      'Asks which process drives the lamps. A lamp driver that finds the socket taken sends this.',
+      'Request for the process that drives the lamps. Sent by a lamp driver that finds its socket in use.',
   },
 );
 
@@ -140,7 +143,7 @@ export const askStatusSchema = Type.Object(
   { type: Type.Literal('lamps.status') },
   {
     ...closed,
-    description: 'Asks how the lamps and their driver are. `greenwave metrics` sends it.',
+    description: 'Request for the status of the lamps and the driver. Sent by `greenwave metrics`.',
   },
 );
 
@@ -152,17 +155,17 @@ export const sequenceSchema = Type.Object(
     counter: Type.Integer({
       minimum: 0,
       description:
-        'Grows with every sequence of one incarnation. A sequence with a lower value is rejected.',
+        'Increases with every sequence within an incarnation. A sequence with a lower value is rejected.',
     }),
     notAfterMs: Type.Number({ description: 'The sequence is rejected after this time.' }),
     timelines: recordOf(timelineSchema, {
       minProperties: 1,
       maxProperties: GROUPS_MAX,
       description:
-        'One timeline for each signal group of the sending node. If nothing follows, the lamps flash after the end.',
+        'One timeline for each signal group of the sending node. If no further sequence arrives, the lamps flash after the timelines end.',
     }),
   },
-  { ...closed, description: 'What the signal groups of one node will show.' },
+  { ...closed, description: 'Schedules the lamp states for the signal groups of one node.' },
 );
 export type LampsSequence = Static<typeof sequenceSchema>;
 
@@ -171,20 +174,20 @@ export const flashSchema = Type.Object(
     type: Type.Literal('lamps.flash'),
     intersection: idSchema,
     incarnation: incarnationSchema,
-    counter: Type.Integer({ minimum: 0, description: 'As in `lamps.sequence`.' }),
+    counter: Type.Integer({ minimum: 0, description: 'Same counter as in `lamps.sequence`.' }),
     lamps: Type.Enum(['amber', 'dark', 'red'], {
       description:
-        '`red`: flashing red, until the other cabinets of the intersection are ready. `amber`: yellow flash. Groups show what the description says of flashing; if it says it of none, vehicles flash amber and pedestrian signals are dark.',
+        '`red`: flashing red, until the other cabinets of the intersection are ready. `amber`: yellow flash. Each signal group shows its `flash` setting; if no group has one, vehicle signals flash amber and pedestrian signals are dark.',
     }),
     untilMs: Type.Number({
       description:
-        'Afterwards the lamps flash as without a command. At most five minutes ahead: the node repeats the line. In milliseconds on the driver’s clock.',
+        'Expiry time on the driver’s clock, in milliseconds. Afterwards the lamps revert to fail-safe flashing. At most five minutes ahead, so the node must repeat the command.',
     }),
   },
   {
     ...closed,
     description:
-      'By order of people, all lamps flash or are dark. Greens end first, with their minimum, amber and clearance. The next `lamps.sequence` ends it. Answered like that one.',
+      'Operator override that makes all lamps flash or go dark. Current greens first complete their minimum green, amber and red clearance. The next `lamps.sequence` ends the override. The response is `lamps.answer`.',
   },
 );
 export type LampsFlash = Static<typeof flashSchema>;
@@ -198,7 +201,7 @@ export const leaveSchema = Type.Object(
   {
     ...closed,
     description:
-      'A clean stop. The accepted sequence continues to its end, and no further one is accepted.',
+      'Graceful shutdown of a node. The driver completes the accepted sequence and accepts no further ones.',
   },
 );
 
@@ -216,14 +219,14 @@ export const inputSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 3_600_000,
         description:
-          'A preemption ends after this time if it is not cleared before. In milliseconds.',
+          'Duration after which a preemption ends unless it is cleared earlier, in milliseconds.',
       }),
     ),
   },
   {
     ...closed,
     description:
-      'An input of the cabinet. The cabinet’s hardware sends it to the driver, which passes it on to every connected node. The sender gets `lamps.showing` from then on.',
+      'A cabinet input. The cabinet hardware sends it to the driver, which forwards it to every connected node. The sender is then subscribed to `lamps.showing`.',
   },
 );
 export type LampsInput = Static<typeof inputSchema>;
@@ -233,7 +236,7 @@ export const watchSchema = Type.Object(
   {
     ...closed,
     description:
-      'The sender gets `lamps.showing` from now on. For programs beside the nodes, which change nothing.',
+      'Subscribes the sender to `lamps.showing`. Intended for read-only clients other than nodes.',
   },
 );
 
@@ -248,27 +251,28 @@ export const enteredSchema = Type.Object(
     nowMs: instantSchema,
     last: Type.Optional(lifeSchema),
   },
-  { ...closed, description: 'Answers `lamps.enter`.' },
+  { ...closed, description: 'Response to `lamps.enter`.' },
 );
 export type LampsEntered = Static<typeof enteredSchema>;
 
 export const timeSchema = Type.Object(
   { type: Type.Literal('lamps.time'), id: Type.Integer(), nowMs: instantSchema },
-  { ...closed, description: 'Answers `lamps.time` of a node.' },
+  { ...closed, description: 'Response to a node’s `lamps.time` request.' },
 );
 
 export const processSchema = Type.Object(
   {
     type: Type.Literal('lamps.process'),
-    pid: Type.Integer({ description: 'The process id of the driver, as the driver sees it.' }),
+    pid: Type.Integer({ description: 'Process id of the driver, in its own PID namespace.' }),
     isEnding: Type.Boolean({
-      description: 'Whether it accepts nothing more and ends as soon as the lamps are red.',
+      description:
+        'True if the driver is shutting down: it accepts no more commands and exits once the lamps are red.',
     }),
   },
-  { ...closed, description: 'Answers `lamps.process`.' },
+  { ...closed, description: 'Response to `lamps.process`.' },
 );
 
-/** What a driver does: see `docs/lamp-driver.md`. */
+/** Operating modes of a lamp driver. See `docs/lamp-driver.md`. */
 export const DRIVER_MODES = ['steady', 'flashing', 'latched', 'ending', 'ended'] as const;
 export type DriverMode = (typeof DRIVER_MODES)[number];
 
@@ -281,18 +285,18 @@ export const statusSchema = Type.Object(
         intersection: idSchema,
         mode: Type.Enum(DRIVER_MODES, {
           description:
-            '`steady`: it follows commands. `flashing`: it has none. `latched`: it flashes red after a fault, until an operator clears that.',
+            '`steady`: the driver executes commands. `flashing`: the driver has no commands. `latched`: the lamps flash red after a fault, until an operator clears the latch.',
         }),
-        reason: Type.Optional(Type.String({ description: 'Why it is latched.' })),
+        reason: Type.Optional(Type.String({ description: 'Cause of the latch.' })),
         ordered: Type.Optional(
           Type.Enum(['amber', 'dark', 'red'], {
-            description: 'What is shown by order of people, as in `lamps.flash`.',
+            description: 'Lamp state that an operator override imposes, as in `lamps.flash`.',
           }),
         ),
       }),
     ),
   },
-  { description: 'Answers `lamps.status`.' },
+  { description: 'Response to `lamps.status`.' },
 );
 export type LampsStatus = Static<typeof statusSchema>;
 
@@ -304,12 +308,12 @@ export const answerSchema = Type.Object(
     counter: Type.Integer(),
     refused: Type.Optional(
       Type.String({
-        description: `Why the sequence was rejected. The lamps continue as before. Starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
+        description: `Reason why the sequence was rejected. The lamps continue unchanged. Starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
       }),
     ),
     last: Type.Optional(lifeSchema),
   },
-  { ...closed, description: 'Answers `lamps.sequence`.' },
+  { ...closed, description: 'Response to `lamps.sequence` and `lamps.flash`.' },
 );
 export type LampsAnswer = Static<typeof answerSchema>;
 
@@ -318,21 +322,26 @@ export const showingSchema = Type.Object(
     type: Type.Literal('lamps.showing'),
     intersection: idSchema,
     t: Type.Number({
-      description: 'Time of the change, for people. In milliseconds since the Unix epoch.',
+      description: 'Time of the change, in milliseconds since the Unix epoch. Informational only.',
     }),
     nowMs: instantSchema,
     lamps: lampsSchema,
     byOrder: Type.Optional(
-      Type.Boolean({ description: 'Whether they flash or are dark because people ordered it.' }),
+      Type.Boolean({
+        description: 'True if the lamps are flashing or dark because of an operator override.',
+      }),
     ),
   },
-  { ...closed, description: 'What the lamps show. Sent after `lamps.enter` and at every change.' },
+  { ...closed, description: 'Current lamp states. Sent after `lamps.enter` and on every change.' },
 );
 export type LampsShowing = Static<typeof showingSchema>;
 
 export const refusedSchema = Type.Object(
   { type: Type.Literal('lamps.refused'), reason: Type.String() },
-  { ...closed, description: 'Answers a line that is invalid or not allowed at this point.' },
+  {
+    ...closed,
+    description: 'Response to a line that is invalid or not allowed in the current state.',
+  },
 );
 
 export const fromNodeSchema = Type.Union([
@@ -367,19 +376,19 @@ export type LineFromDriver = Static<typeof fromDriverSchema>;
 const fromNode = schemaCheck(fromNodeSchema);
 const fromDriver = schemaCheck(fromDriverSchema);
 
-/** Parses a node's line; undefined when it is invalid. Never throws. */
+/** Parses a line from a node. Returns undefined if the line is invalid, and never throws. */
 export const readLineFromNode = (text: string): LineFromNode | undefined => {
   const value = parse(text);
   return fromNode.isValid(value) ? value : undefined;
 };
 
-/** Parses a driver's line; undefined when it is invalid. Never throws. */
+/** Parses a line from a driver. Returns undefined if the line is invalid, and never throws. */
 export const readLineFromDriver = (text: string): LineFromDriver | undefined => {
   const value = parse(text);
   return fromDriver.isValid(value) ? value : undefined;
 };
 
-/** The text of a line, with its newline. */
+/** Serialises a message as one line, including the trailing newline. */
 export const lineOf = (said: LineFromNode | LineFromDriver): string => `${JSON.stringify(said)}\n`;
 
 const parse = (text: string): unknown => {

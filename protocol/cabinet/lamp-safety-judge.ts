@@ -1,66 +1,88 @@
 /**
- * The safety judge: finds everything unsafe that lamps showed, from the `lamps` lines of a journal
- * alone. It shares no code with the lamp driver's checks, the check of district files or the
- * machines, so that it does not repeat their mistakes. It knows only the description of each
- * intersection and what was shown when.
+ * The lamp safety checker. It detects unsafe lamp states and transitions using only the `lamps`
+ * lines of a journal and the description of each intersection. It shares no code with the lamp
+ * driver's checks, the district file validation or the machines, so that it cannot share their
+ * bugs.
  *
- * Dark and flashing red are safe at any time, and so is every step from red to them. Flashing amber
- * across flashing amber is safe if people ordered it and no group of the intersection may go by a
- * steady signal: then the signs count, and everybody looks out. A group that
- * turns dark or flashing from green or amber is judged unsafe, although a latch of the driver does
- * this on purpose: what caused the latch was unsafe.
+ * Dark and flashing red are always safe, as is any transition from red to either. Conflicting
+ * signal groups may both flash amber if an operator ordered it and no group of the intersection
+ * shows a steady signal that lets traffic proceed: the traffic signs then apply, and all road users
+ * proceed with caution. A transition from green or amber to dark or flashing is reported as unsafe
+ * even though a latching driver does this deliberately, because the cause of the latch was itself
+ * unsafe.
  */
 import type { Group, Intersection } from '../district/district.ts';
 import type { Lamp, Lamps } from './lamp.ts';
 
-/** The tolerance for timestamps, which are taken slightly before or after a change of lamps. */
+/** Tolerance for timestamps, which are taken slightly before or after a lamp change. */
 export const STAMP_TOLERANCE_MS = 50;
 /**
- * The tolerance for a minimum green. When a late timer starts a green late, the green still ends on
- * time, because its right of way ends then.
+ * Tolerance for the minimum green. If a late timer delays the start of a green, the green still
+ * ends on schedule, because its right of way expires then.
  */
 export const GREEN_TOLERANCE_MS = 300;
-/** Findings that are listed. Further ones are only counted. */
+/** Maximum number of violations that are listed. Further violations are only counted. */
 const FINDINGS_MAX = 1000;
 
-/** One `lamps` line of a journal: what all groups of an intersection show from `t` on. */
+/**
+ * The lamp states of all signal groups of an intersection from Unix time `t` (in milliseconds)
+ * onwards. Corresponds to one `lamps` line of a journal.
+ */
 export interface LampsSeen {
   readonly t: number;
   /**
-   * The same instant on the monotonic clock of the lamps' host. Durations are measured by it where
-   * two successive lines have it, because the time of day may be corrected between them.
+   * Time `t` on the monotonic clock of the lamp driver's host. If two successive observations have
+   * this field, it is used to measure durations, because the wall clock may be adjusted between
+   * them.
    */
   readonly nowMs?: number;
   readonly intersection: string;
   readonly lamps: Lamps;
-  /** Whether the lamps flash or are dark because people ordered it. */
+  /** True if the lamps are flashing or dark because of an operator override. */
   readonly byOrder?: boolean;
 }
 
-/** Something unsafe that was shown. */
+/** An unsafe lamp state or transition, with its time, its intersection and a description. */
 export interface Unsafe {
   readonly t: number;
   readonly intersection: string;
   readonly message: string;
 }
 
-/** The result for all lines so far. */
+/**
+ * The result of a safety check: the violations found so far (`unsafe`) and the number of
+ * observations checked (`lines`).
+ */
 export interface Verdict {
   readonly unsafe: readonly Unsafe[];
-  /** The number of unsafe findings beyond the listed ones. */
+  /** Number of further violations that are not listed in `unsafe`. */
   readonly unlisted: number;
   readonly lines: number;
 }
 
-/** Checks what lamps show, line by line. */
+/**
+ * Checks a stream of lamp observations for safety violations. `verdict()` returns the result so
+ * far.
+ */
 export interface Judge {
-  /** Takes the next line. The lines of one intersection must come in order. */
+  /** Checks the next observation. The observations of each intersection must be passed in order. */
   see(seen: LampsSeen): void;
   verdict(): Verdict;
 }
 
 /**
- * Creates a judge for these intersections. A line about any other intersection is a finding too.
+ * Creates a safety checker, which detects conflicting greens, illegal lamp transitions, and
+ * violations of the minimum green, amber and red clearance times.
+ *
+ * @param intersections - The intersections to check. An observation of any other intersection is
+ * reported as a violation.
+ * @returns A checker that has seen no observations yet.
+ * @example
+ * ```ts
+ * const checker = createSafetyChecker(district.intersections);
+ * for (const line of journal) if (line.kind === 'lamps') checker.see(line);
+ * console.log(checker.verdict().unsafe);
+ * ```
  */
 export const createJudge = (intersections: readonly Intersection[]): Judge => {
   const places = new Map(
@@ -73,7 +95,7 @@ export const createJudge = (intersections: readonly Intersection[]): Judge => {
     see(seen) {
       lines += 1;
       const judged = places.get(seen.intersection);
-      const messages = judged ? judge(judged, seen) : [`nobody described ${seen.intersection}`];
+      const messages = judged ? judge(judged, seen) : [`unknown intersection ${seen.intersection}`];
       for (const message of messages) {
         if (unsafe.length < FINDINGS_MAX) {
           unsafe.push({ t: seen.t, intersection: seen.intersection, message });
@@ -84,18 +106,23 @@ export const createJudge = (intersections: readonly Intersection[]): Judge => {
   };
 };
 
-/** What the judge knows of a group so far. */
+/** The observed history of one signal group. */
 interface Trace {
   readonly group: Group;
   lamp: Lamp | undefined;
-  /** When this lamp was first seen; undefined if it was on in the first line. */
+  /**
+   * Time at which the current lamp state began. Undefined if it was already shown in the first
+   * observation.
+   */
   sinceMs: number | undefined;
   greenSinceMs: number | undefined;
-  /** Whether the last green was permissive. Its amber then still yields. */
+  /**
+   * True if the last green was permissive. Traffic must then also yield during the following amber.
+   */
   wasPermissive: boolean;
-  /** When the present green turned from protected to permissive; undefined if it did not. */
+  /** Time at which the current green changed from protected to permissive, if it did. */
   turnedMs: number | undefined;
-  /** When the group last stopped being lit; undefined if it never did. */
+  /** Time at which the signal group last stopped admitting traffic, if it ever did. */
   endedMs: number | undefined;
   endedPermissive: boolean;
 }
@@ -107,8 +134,9 @@ interface Place {
 }
 
 /**
- * Time since the first line of an intersection. A monotonic clock that goes back belongs to another
- * process or to a host that was restarted. The step to such a line is measured by the time of day.
+ * Measures the time since the first observation of an intersection. A monotonic timestamp that
+ * decreases comes from another process or a rebooted host, so that step is measured with the wall
+ * clock.
  */
 class LineClock {
   #last: LampsSeen | undefined;
@@ -123,7 +151,9 @@ class LineClock {
   }
 }
 
-/** Two conflicting groups, and whether each yields to the other while its green is permissive. */
+/**
+ * Two conflicting signal groups, and whether each yields to the other during a permissive green.
+ */
 interface Foes {
   readonly pair: readonly [Trace, Trace];
   readonly gives: readonly [boolean, boolean];
@@ -166,18 +196,18 @@ const judge = ({ traces, foes, clock }: Place, seen: LampsSeen): string[] => {
   const { lamps } = seen;
   const atMs = clock.at(seen);
   const strangers = Object.keys(lamps).filter((id) => !traces.has(id));
-  const messages = strangers.map((id) => `${id} shows ${lamps[id]}, but there is no such group`);
+  const messages = strangers.map((id) => `unknown signal group ${id} shows ${lamps[id]}`);
   const hasBegun = new Set<Trace>();
   for (const [id, trace] of traces) {
     const lamp = Object.hasOwn(lamps, id) ? lamps[id] : undefined;
     if (lamp === undefined) {
-      messages.push(`${id} is not shown`);
+      messages.push(`no lamp state for ${id}`);
       continue;
     }
     if (lamp === trace.lamp) continue;
     const complaint = changeComplaint(trace, lamp, atMs);
     if (complaint) messages.push(`${id}: ${complaint}`);
-    // Amber after green claims no more of the road than the green did.
+    // Amber after green creates no conflicts beyond those of the green.
     if (takes(lamp) && (lamp !== 'amber' || !takes(trace.lamp))) hasBegun.add(trace);
     change(trace, lamp, atMs);
   }
@@ -193,7 +223,7 @@ const judge = ({ traces, foes, clock }: Place, seen: LampsSeen): string[] => {
   return messages;
 };
 
-/** Lamps at which traffic moves or is about to move. */
+/** Returns true if traffic moves, or is about to move, in this lamp state. */
 const takes = (lamp: Lamp | undefined): boolean => {
   switch (lamp) {
     case 'green':
@@ -209,32 +239,35 @@ const takes = (lamp: Lamp | undefined): boolean => {
 
 const goes = (lamp: Lamp | undefined) => lamp === 'green' || lamp === 'greenPermissive';
 
-/** Whether traffic at this lamp has to yield. At red with amber nobody may go yet. */
+/**
+ * Returns true if traffic of this signal group must yield. This includes red-amber, when traffic
+ * may not move yet.
+ */
 const looksOut = ({ lamp, wasPermissive }: Trace): boolean =>
   lamp === 'greenPermissive' || lamp === 'redAmber' || (lamp === 'amber' && wasPermissive);
 
 const changeComplaint = (trace: Trace, lamp: Lamp, atMs: number): string | undefined => {
   const { group, lamp: before, sinceMs, greenSinceMs } = trace;
   if (goes(before) && !goes(lamp)) {
-    if (lamp !== 'amber') return `${before} turned ${lamp} without amber`;
+    if (lamp !== 'amber') return `changed from ${before} to ${lamp} without amber`;
     const greenMs = greenSinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - greenSinceMs;
     return shortBy(greenMs, group.minGreenS, GREEN_TOLERANCE_MS, 'green');
   }
   if (before === 'amber') {
-    if (takes(lamp)) return `amber turned ${lamp} without red`;
+    if (takes(lamp)) return `changed from amber to ${lamp} without red`;
     const amberMs = sinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - sinceMs;
     return shortBy(amberMs, group.amberS, STAMP_TOLERANCE_MS, 'amber');
   }
-  if (lamp === 'amber' && before !== undefined) return `${before} turned amber`;
+  if (lamp === 'amber' && before !== undefined) return `changed from ${before} to amber`;
   if (goes(lamp) && (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')) {
-    return `${before} turned ${lamp} without steady red`;
+    return `changed from ${before} to ${lamp} without steady red`;
   }
   return undefined;
 };
 
 const shortBy = (ms: number, leastS: number, toleranceMs: number, what: string) =>
   ms < leastS * 1000 - toleranceMs
-    ? `${what} lasted ${Math.round(ms)} ms, less than ${leastS} s`
+    ? `${what} lasted ${Math.round(ms)} ms, less than the minimum of ${leastS} s`
     : undefined;
 
 const change = (trace: Trace, lamp: Lamp, atMs: number): void => {
@@ -254,13 +287,13 @@ const change = (trace: Trace, lamp: Lamp, atMs: number): void => {
 const together = ({ pair: [a, b], gives: [aGives, bGives] }: Foes): string | undefined => {
   if (!takes(a.lamp) || !takes(b.lamp)) return undefined;
   if ((aGives && looksOut(a)) || (bGives && looksOut(b))) return undefined;
-  return `${a.group.id} ${a.lamp} while ${b.group.id} ${b.lamp}`;
+  return `${a.group.id} shows ${a.lamp} while ${b.group.id} shows ${b.lamp}`;
 };
 
 /**
- * A group started although the green that yields to it was protected until just now, without amber
- * between: who was let in then does not expect anybody. They need as long to leave as after any
- * green.
+ * Detects a signal group that starts too soon after a conflicting green changed from protected to
+ * permissive without amber. Drivers who entered under protection do not expect conflicting traffic,
+ * so they need the full amber and red clearance time to leave.
  */
 const stillInside = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number) => {
   for (const [k, turn] of pair.entries()) {
@@ -272,13 +305,15 @@ const stillInside = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number) 
     const sinceMs = atMs - turnedMs;
     const leastS = group.amberS + group.redClearanceS;
     if (sinceMs < leastS * 1000 - STAMP_TOLERANCE_MS) {
-      return `${starter.group.id} ${starter.lamp} ${Math.round(sinceMs)} ms after the green of ${group.id} turned permissive without amber, less than ${leastS} s`;
+      return `${starter.group.id} shows ${starter.lamp} ${Math.round(sinceMs)} ms after the green of ${group.id} became permissive without amber, less than the required ${leastS} s`;
     }
   }
   return undefined;
 };
 
-/** A group started before the red clearance of a conflicting group was over. */
+/**
+ * Detects a signal group that starts before the red clearance of a conflicting group has elapsed.
+ */
 const tooSoon = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number): string | undefined => {
   for (const [k, starter] of pair.entries()) {
     const other = pair[1 - k];
@@ -288,7 +323,7 @@ const tooSoon = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number): str
     if ((gives[k] && looksOut(starter)) || (gives[1 - k] && endedPermissive)) continue;
     const clearMs = atMs - endedMs;
     if (clearMs < group.redClearanceS * 1000 - STAMP_TOLERANCE_MS) {
-      return `${starter.group.id} ${starter.lamp} ${Math.round(clearMs)} ms after ${group.id} ended, less than ${group.redClearanceS} s`;
+      return `${starter.group.id} shows ${starter.lamp} ${Math.round(clearMs)} ms after ${group.id} ended, less than the red clearance of ${group.redClearanceS} s`;
     }
   }
   return undefined;

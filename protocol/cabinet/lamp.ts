@@ -1,6 +1,6 @@
 /**
- * What a lamp can show. Plan checks and machines use this table. The lamp driver and the safety
- * judge have tables of their own, because they must not share code with what they check.
+ * Lamp states, as used by plan validation and the machines. The lamp driver and the safety checker
+ * have their own tables, because they must not share code with the components that they check.
  */
 import { type Static, Type } from '../schema.ts';
 
@@ -9,16 +9,19 @@ export const lampSchema = Type.Enum(
   {
     title: 'Lamp',
     description:
-      'What a signal group shows. For pedestrians, green is walk and amber is the clearance interval.',
+      'Lamp state of a signal group. For pedestrians, green means walk and amber is the clearance interval.',
   },
 );
-/** What a signal group shows. For pedestrians, `green` is walk and `amber` is the clearance. */
+/**
+ * The lamp state of a signal group. For pedestrians, `green` means walk and `amber` is the
+ * clearance interval.
+ */
 export type Lamp = Static<typeof lampSchema>;
 
-/** Lamps by signal group id. */
+/** Lamp states by signal group id. */
 export type Lamps = Record<string, Lamp>;
 
-/** Whether this lamp lets traffic go. */
+/** Returns true for a protected or permissive green. */
 export const isGreen = (lamp: Lamp | undefined): boolean =>
   lamp === 'green' || lamp === 'greenPermissive';
 

@@ -1,6 +1,7 @@
 /**
- * How a lamp driver reports a latch in the `refused` field of `lamps.answer`. The line cannot carry
- * a code, because its schema is closed: deployed nodes drop a line that has an unknown field.
+ * Defines how a lamp driver reports a latch in the `refused` field of `lamps.answer`. The line
+ * cannot carry an error code, because its schema is closed: deployed nodes drop any line that has
+ * an unknown field.
  */
 
 /** Protocol constant: do not reword. The cause of the latch follows this prefix. */

@@ -1,37 +1,41 @@
 /**
- * Sensor readings: what the sensors of an intersection report for one step, as plain JSON. They may
- * be induction loops, cameras, radar, or vehicles that report their own position. A controller gets
- * nothing else about the traffic, so that it can be judged by what it is allowed to know.
+ * Sensor readings: the data that the sensors of an intersection report for one time step, as plain
+ * JSON. Sensors may be induction loops, cameras, radar, or vehicles that report their own position.
+ * A controller receives no other traffic information, so that it can be evaluated on realistic
+ * inputs only.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
 /**
- * How much the sensors see. `loops`: whether a vehicle is at the stop line, and how many pass there
- * and upstream, as most cities have it. `lanes`: how many vehicles are on a lane within
- * `SENSED_M_MAX`, and how many of them stand, as cameras report it and as the published comparisons
- * assume. `vehicles`: position and speed of each vehicle within `SENSED_M_MAX`, and the signal
- * group it will need, as connected vehicles report it.
+ * Levels of sensor detail.
+ *
+ * - `loops`: presence at the stop line, and vehicle counts there and upstream. Most cities have
+ *   this.
+ * - `lanes`: the number of vehicles and of stopped vehicles on each lane within `SENSOR_RANGE_M`.
+ *   Cameras report this, and the published benchmarks assume it.
+ * - `vehicles`: the position, speed and signal group of each vehicle within `SENSOR_RANGE_M`.
+ *   Connected vehicles report this.
  */
 export const SENSING = ['loops', 'lanes', 'vehicles'] as const;
 export type Sensing = (typeof SENSING)[number];
 
-/** The most readings of one intersection in one step. */
+/** Maximum number of readings per intersection and step. */
 export const READINGS_MAX = 5000;
 
-/** How far upstream of the stop line sensors see, in metres. */
+/** Range of the sensors upstream of the stop line, in metres. */
 export const SENSED_M_MAX = 200;
 
 const metres = Type.Number({
   minimum: 0,
-  description: 'Distance upstream of the stop line. In metres.',
+  description: 'Distance upstream of the stop line, in metres.',
 });
 const groups = Type.Array(idSchema, {
-  description: 'Signal groups that may serve the vehicles here.',
+  description: 'Signal groups that may serve the detected vehicles.',
 });
 const lane = Type.String({ description: 'The vehicle’s lane at the stop line.' });
 const lanes = Type.Array(Type.String(), {
-  description: 'Lanes at the stop line that the vehicles here may reach.',
+  description: 'Stop-line lanes that the detected vehicles can reach.',
 });
 
 export const loopReadingSchema = Type.Object(
@@ -44,16 +48,17 @@ export const loopReadingSchema = Type.Object(
     groups,
     passed: Type.Integer({
       minimum: 0,
-      description: 'Vehicles that left the loop during the step.',
+      description: 'Number of vehicles that left the loop during the step.',
     }),
     occupancy: Type.Number({
       minimum: 0,
       maximum: 1,
-      description: 'Share of the step in which the loop was occupied.',
+      description: 'Fraction of the step during which the loop was occupied.',
     }),
     gapS: Type.Number({
       minimum: 0,
-      description: 'Time since the last vehicle left; 0 while one is there. In seconds.',
+      description:
+        'Time since the last vehicle left the loop, in seconds; 0 while the loop is occupied.',
     }),
   },
   { additionalProperties: false, title: 'Loop reading' },
@@ -69,7 +74,7 @@ export const laneReadingSchema = Type.Object(
     vehicles: Type.Integer({ minimum: 0 }),
     queue: Type.Integer({
       minimum: 0,
-      description: 'How many of these stand: slower than 1.39 m/s for a second.',
+      description: 'Number of stopped vehicles: those slower than 1.39 m/s for one second.',
     }),
   },
   {
@@ -85,7 +90,7 @@ export const vehicleReadingSchema = Type.Object(
     vehicle: Type.String(),
     place: Type.Enum(['approach', 'inside'], {
       description:
-        '`approach`: before the stop line. `inside`: past it, but still in the intersection.',
+        '`approach`: before the stop line. `inside`: past the stop line, but still in the intersection.',
     }),
     lane,
     group: idSchema,
@@ -112,13 +117,13 @@ export const peopleReadingSchema = Type.Object(
     waiting: Type.Integer({
       minimum: 0,
       description:
-        'How many people stand there and want to cross; 1 where a push button tells no more.',
+        'Number of pedestrians waiting to cross; 1 if a push button reports only presence.',
     }),
   },
   {
     additionalProperties: false,
-    title: 'People reading',
-    description: 'Reading of a push button or a detector at a crossing.',
+    title: 'Pedestrian reading',
+    description: 'Reading of a push button or a pedestrian detector at a crossing.',
   },
 );
 export type PeopleReading = Static<typeof peopleReadingSchema>;
@@ -126,46 +131,52 @@ export type PeopleReading = Static<typeof peopleReadingSchema>;
 export const edgeSchema = Type.Object(
   {
     loop: Type.String({ description: 'Name of the loop.' }),
-    isOn: Type.Boolean({ description: 'Whether a vehicle came onto the loop, or left it.' }),
-    agoS: Type.Number({ minimum: 0, description: 'Time before the end of the step. In seconds.' }),
+    isOn: Type.Boolean({ description: 'True if a vehicle entered the loop, false if it left.' }),
+    agoS: Type.Number({ minimum: 0, description: 'Time before the end of the step, in seconds.' }),
   },
   {
     additionalProperties: false,
     title: 'Detector edge',
-    description: 'When a vehicle came onto a loop, or left it.',
+    description: 'The time at which a vehicle entered or left a loop.',
   },
 );
 export type DetectorEdge = Static<typeof edgeSchema>;
 
-/** All readings of one intersection for one step. A place that is not mentioned has no vehicles. */
+/**
+ * Fields of a sensor frame: all readings of one intersection for one step. A location without a
+ * reading has no vehicles.
+ */
 export const readFields = {
   sensing: Type.Enum(SENSING),
-  stepS: Type.Number({ exclusiveMinimum: 0, description: 'Length of the step. In seconds.' }),
+  stepS: Type.Number({ exclusiveMinimum: 0, description: 'Duration of the step, in seconds.' }),
   readings: Type.Array(readingSchema, { maxItems: READINGS_MAX }),
-  // Beside the readings, and not one of their kinds: an older node refuses a kind that it does not
-  // know, together with all others, but skips a field.
+  // Pedestrian readings have their own field for compatibility: an older node rejects the whole
+  // frame if a reading has an unknown kind, but ignores unknown fields.
   people: Type.Optional(
     Type.Array(peopleReadingSchema, {
       maxItems: READINGS_MAX,
       description:
-        'One for each crossing that has a push button or a detector, whether somebody waits or not.',
+        'One reading for each crossing with a push button or pedestrian detector, even if no pedestrian is waiting.',
     }),
   ),
   edges: Type.Optional(
     Type.Array(edgeSchema, {
       maxItems: READINGS_MAX,
       description:
-        'For event logs, from sensors that know these times, in order of time. Nodes control nothing by them.',
+        'Detector on and off times in chronological order, from sensors that record them. Used only for event logs, not for control.',
     }),
   ),
 };
 export const readSchema = Type.Object(readFields);
-/** All readings of one intersection for one step. */
+/**
+ * All sensor readings of one intersection for one time step of `stepS` seconds. A location without
+ * a reading has no vehicles.
+ */
 export type Read = Static<typeof readSchema>;
 
 /**
- * Faults of a sensor: it reports nothing, always the same, or impossible values. The names are
- * those of the detector diagnostics in NTCIP 1202.
+ * Sensor faults: no activity, permanent occupancy, or implausible counts. The names are those of
+ * the detector diagnostics in NTCIP 1202.
  */
 export const SENSOR_FAULTS = ['noActivity', 'maxPresence', 'erraticCounts'] as const;
 export type SensorFault = (typeof SENSOR_FAULTS)[number];

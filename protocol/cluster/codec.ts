@@ -1,8 +1,8 @@
 /**
- * Converts between bytes, which anybody may send, and events, which machines may trust. On the wire
- * a message is an object with a header and a `payload`; inside a node it is flat.
+ * Converts between untrusted bytes and the validated events that machines receive. On the wire, a
+ * message is an object with header fields and a `payload`; inside a node it is a flat object.
  *
- * Only the declared types are accepted, because XState gives others a meaning of its own:
+ * Only declared message types are accepted, because XState reserves some event types: for example,
  * `xstate.stop` would stop a machine.
  */
 
@@ -14,14 +14,14 @@ import { nameSchema } from './log-commands.ts';
 export const PROTOCOL_VERSION = 1;
 
 /**
- * The deepest nesting of a message. Ours reach half of it. The limit bounds the recursion of
- * everything that processes a message.
+ * Maximum nesting depth of a message. Valid messages reach half this depth. The limit bounds the
+ * recursion of all code that processes a message.
  */
 const DEPTH_MAX = 32;
 
 /**
- * Larger invalid messages are rejected without locating the error. TypeBox needs about 3 µs a byte
- * for that, so the largest frame would block a node for most of a second.
+ * Invalid messages above this size are rejected without locating the error. TypeBox needs about 3
+ * µs per byte to locate it, so the largest frame would block a node for most of a second.
  */
 const DIAGNOSED_BYTES_MAX = 4_096;
 
@@ -35,27 +35,28 @@ export const headerSchema = Type.Object(
     timestamp: Type.Number({
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
-      description: 'Unix time in seconds, for people. No decision depends on it.',
+      description: 'Unix time in seconds. Informational only: no decision depends on it.',
     }),
     group: Type.String({
       maxLength: 64,
-      description: 'Name of the sender’s group. Empty until it has one.',
+      description: 'Name of the sender’s cluster. Empty until the sender has joined one.',
     }),
-    incarnation: whole('Incarnation of the sender. It grows with every start.'),
-    counter: whole('Number of the message within this incarnation of the sender.'),
+    incarnation: whole('Incarnation of the sender. It increases at every start.'),
+    counter: whole('Sequence number of the message within the sender’s incarnation.'),
     grant: Type.Optional(
       Type.String({
         maxLength: 8192,
-        description: 'What the operators allow the key that signs, if it is not theirs.',
+        description: 'Permissions granted to the signing key, if it is not the main operator key.',
       }),
     ),
     sign: Type.Optional(
-      Type.String({ maxLength: 128, description: 'Signature of an operator’s command.' }),
+      Type.String({ maxLength: 128, description: 'Signature of an operator command.' }),
     ),
     mac: Type.Optional(
       Type.String({
         maxLength: 128,
-        description: 'With keys: authenticates all bytes before it. Always the last field.',
+        description:
+          'Message authentication code over all preceding bytes, if keys are configured. Always the last field.',
       }),
     ),
     payload: Type.Object({}),
@@ -63,13 +64,13 @@ export const headerSchema = Type.Object(
   { title: 'Message' },
 );
 
-/** What the header says about the sender. */
+/** The sender's fields in a message header. */
 export interface Sender {
   readonly id: string;
   readonly group: string;
   readonly incarnation: number;
   readonly counter: number;
-  /** Unix seconds. */
+  /** Unix time in seconds. */
   readonly timestamp: number;
 }
 
@@ -80,7 +81,7 @@ const payloadChecks = new Map<string, SchemaCheck>(
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
-/** The bytes of a message, without a newline. */
+/** Encodes a message as UTF-8 JSON, without a trailing newline. */
 export const encode = (message: Message, sender: Sender): Uint8Array => {
   const { type, ...payload } = message;
   const { id: sender_id, timestamp, group, incarnation, counter } = sender;
@@ -93,17 +94,20 @@ export type Decoded =
   | {
       readonly message: Omit<Heard, 'at'>;
       readonly counter: number;
-      /** The sender and its incarnation. Counters are compared within it. */
+      /** The sender's id and incarnation. Counters are comparable only for the same key. */
       readonly life: string;
     }
   | Malformed;
 
-/** The kinds of invalid messages. */
+/** Reasons why a message is invalid. Protocol constants: do not reword. */
 export type Fault = 'not JSON' | 'too deep' | 'prototype' | 'header' | 'type' | 'payload';
 
 export interface Malformed {
   readonly fault: Fault;
-  /** A text for people. It is computed when it is read, because it costs more than the rest. */
+  /**
+   * Human-readable description of the error. It is computed lazily, because it costs more than the
+   * validation.
+   */
   readonly refused: string;
 }
 
@@ -117,10 +121,13 @@ const malformed = (fault: Fault, text: () => string): Malformed => ({
 const describeFirstError = (check: SchemaCheck, value: unknown, sizeBytes: number): string => {
   if (sizeBytes > DIAGNOSED_BYTES_MAX) return `${sizeBytes} bytes, too large to locate the error`;
   const [first] = check.errors(value, 1);
-  return first ? `${first.instancePath || 'it'} ${first.message}` : 'it';
+  return first ? `${first.instancePath || 'value'} ${first.message}` : 'invalid value';
 };
 
-/** The message, or why it is invalid. Never throws, whatever the bytes are. */
+/**
+ * Decodes and validates a message. Returns the message or the reason why it is invalid, and never
+ * throws.
+ */
 export const decode = (bytes: Uint8Array): Decoded => {
   let value: unknown;
   try {
@@ -147,12 +154,12 @@ export const decode = (bytes: Uint8Array): Decoded => {
   return { message, counter, life: `${sender_id} ${incarnation}` };
 };
 
-/** Whether messages of this type may come from another group of the district. */
+/** Returns true if messages of this type are accepted from other clusters of the district. */
 export const isOpen = (type: MessageType): boolean => messages[type].scope === 'open';
 
 const UNSAFE_STRUCTURES = {
-  'too deep': `deeper than ${DEPTH_MAX} levels`,
-  prototype: 'has a key that would be taken for a prototype',
+  'too deep': `nested deeper than ${DEPTH_MAX} levels`,
+  prototype: 'contains a __proto__ key',
 };
 type UnsafeStructure = keyof typeof UNSAFE_STRUCTURES;
 

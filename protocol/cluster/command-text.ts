@@ -1,4 +1,4 @@
-/** What a command of the log does, as people read it: in journals, and at the centre of a city. */
+/** Formats a log command for display in journal output and at a city's control centre. */
 import type { Command } from './log-commands.ts';
 import { endedText, orderText } from './order-text.ts';
 import { changesBetween } from './timing-change.ts';
@@ -10,7 +10,7 @@ export const commandText = (command: Command): string => {
     case 'district.admit':
       return `admits ${command.node}${command.intersection ? ` with ${command.intersection.id}` : ''}`;
     case 'district.dismiss':
-      return `dismisses ${command.node}`;
+      return `removes ${command.node}`;
     case 'voters.change':
       return `voters are ${command.voters.map(({ node }) => node).join(', ')}`;
     case 'plan.adopt':
@@ -18,37 +18,37 @@ export const commandText = (command: Command): string => {
     case 'timescale.open':
       return `opens the timescale of term ${command.term}`;
     case 'right.enter':
-      return `${command.node} enters its shared intersection`;
+      return `${command.node} registers at its shared intersection`;
     case 'right.grant':
-      return `${command.intersection} may show ${command.last.stage}`;
+      return `right of way for stage ${command.last.stage} at ${command.intersection}`;
     case 'right.release':
-      return `${command.node} gives up the rest of ${command.group} at ${command.intersection}`;
+      return `${command.node} releases the remaining right of way of ${command.group} at ${command.intersection}`;
     case 'preempt.call':
       return `green for ${command.group} at ${command.intersection}, ${command.forS} s at most`;
     case 'preempt.clear':
-      return `preemption ${command.id} is over`;
+      return `preemption ${command.id} cleared`;
     case 'priority.call':
       return `priority for ${command.group} at ${command.intersection}`;
     case 'order.give':
-      return `${command.intersection}: ${orderText(command)} by order`;
+      return `${command.intersection}: override set: ${orderText(command)}`;
     case 'order.end':
-      return `${command.intersection}: ${endedText(command)} by order is over`;
+      return `${command.intersection}: override ended: ${endedText(command)}`;
     case 'timetable.set':
       return command.timetable
-        ? 'plans follow another timetable'
-        : 'plans have their own hours again';
+        ? 'plans follow an operator timetable'
+        : 'plans revert to their configured hours';
     case 'order.ready':
-      return `${command.node} has left its signals at ${command.intersection}`;
+      return `${command.node} has stopped steady signals at ${command.intersection}`;
     case 'right.rest':
-      return `${command.intersection} may show what is ordered`;
+      return `${command.intersection} may show the ordered flashing or dark lamps`;
     case 'contract.prepare':
-      return `prepares another contract: ${changesBetween(command.from, command.to).join(', ')}`;
+      return `prepares a configuration change: ${changesBetween(command.from, command.to).join(', ')}`;
     case 'contract.ready':
-      return `${command.node} is ready for another contract`;
+      return `${command.node} is ready for the new configuration`;
     case 'contract.switch':
-      return `another contract is in force${absentText(command.absent)}`;
+      return `the new configuration is in effect${absentText(command.absent)}`;
     case 'contract.withdraw':
-      return 'takes back the change of the contract';
+      return 'withdraws the configuration change';
   }
 };
 

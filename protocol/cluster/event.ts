@@ -1,11 +1,11 @@
 /**
- * All events of the system. The word before the dot names the machine or effect that owns the
- * event. The schemas here give the runtime check and the TypeScript type. For messages,
- * `message-table.ts` adds what a schema cannot express: sender, receiver, time and the meaning of
- * each field; the compiler requires an entry there.
+ * Defines all events of the system. The prefix before the dot is the machine or effect that owns
+ * the event. Each schema provides both runtime validation and the TypeScript type. For messages,
+ * `message-table.ts` documents the sender, the recipient, the trigger and each field; the compiler
+ * requires an entry there.
  *
- * There are three kinds. Messages travel between nodes, facts stay in a node, and requests ask an
- * effect to do something.
+ * There are three kinds of event. Messages travel between nodes, local events (facts) stay within a
+ * node, and requests invoke an effect.
  */
 
 import { ALARMS_MAX, alarmSchema } from '../alarms.ts';
@@ -44,23 +44,28 @@ export const contractSchema = Type.Object({ timing: timingSchema, discovery: dis
 const command = Type.Unsafe<Command>(commandSchema);
 const logEnd = { lastTerm: count, lastIndex: count };
 
-/** The most peers in a view. */
+/** Maximum number of peers in a membership view. */
 export const VIEW_MAX = 1000;
-/** The number of parts in which two views are compared, so that only different parts are sent. */
+/**
+ * Number of parts into which a membership view is split for comparison, so that only differing
+ * parts are sent.
+ */
 export const PARTS = 16;
-/** The most entries in one `replica.prepare`. */
+/** Maximum number of entries in one `replica.prepare`. */
 export const PREPARE_ENTRIES_MAX = 64;
-/** The most characters of a snapshot in one `replica.chunk`. */
+/** Maximum length of the snapshot data in one `replica.chunk`, in characters. */
 export const CHUNK_CHARS_MAX = 65_536;
-/** The most characters of a whole snapshot. */
+/** Maximum length of a snapshot, in characters. */
 export const SNAPSHOT_CHARS_MAX = 67_108_864;
-/** The longest time for which an operator can subscribe to the state of lamps, in milliseconds. */
+/** Maximum duration of an operator's subscription to lamp status, in milliseconds. */
 export const FOLLOW_MS_MAX = 3_600_000;
 
-/** The most vehicles an hour for one signal group. */
+/** Maximum flow of one signal group, in vehicles per hour. */
 const FLOW_MAX = 100_000;
 const groupName = Type.String({ maxLength: 200 });
-/** The most sensors that a node names to operators, and the longest name. */
+/**
+ * Maximum number of sensors that a node reports to operators, and maximum length of a sensor name.
+ */
 export const SENSORS_TOLD_MAX = 500;
 export const SENSOR_CHARS_MAX = 210;
 const sensorName = Type.String({ maxLength: SENSOR_CHARS_MAX });
@@ -85,17 +90,20 @@ const expectedLanes = Type.Array(
   }),
 );
 
-/** How far ahead departures are forecast, in seconds. Within this time a green is certain. */
+/** Horizon of departure forecasts, in seconds. A green is certain within this time. */
 export const FORECAST_S_MAX = 10;
-/** The most streets of an intersection, and the most vehicles of one street in a forecast. */
+/** Maximum number of streets per intersection, and of vehicles per street, in a forecast. */
 const STREETS_MAX = 32;
 const DEPARTING_MAX = 64;
 
-/** The most challenges that one `wire.proof` answers. */
+/** Maximum number of challenges that one `wire.proof` responds to. */
 export const NONCES_MAX = 16;
 const nonceSchema = Type.String({ pattern: '^[A-Za-z0-9_-]{22}$' });
 
-/** One attempt of one node with one store to found a group. Ballots are ordered by these fields. */
+/**
+ * A Paxos ballot: one attempt by one node and store to bootstrap a cluster. Ballots are ordered by
+ * round, node and store.
+ */
 const ballotSchema = Type.Object({ round: count, node: nameSchema, store: nameSchema });
 export type Ballot = Static<typeof ballotSchema>;
 const proposalFields = {
@@ -105,23 +113,26 @@ const proposalFields = {
   quorum: Type.Integer({ minimum: 1, maximum: MEMBERS_MAX }),
 };
 const proposalSchema = Type.Object(proposalFields);
-/** A group to be founded: its name, its first voters, and how many nodes must accept it. */
+/**
+ * A proposed cluster: its name, its initial voters, and the number of nodes that must accept it.
+ */
 export type Proposal = Static<typeof proposalSchema>;
 
 /**
- * Messages between nodes. With the scope `open`, a message may come from any group of the district,
- * because nodes meet before they share a group. With `group`, only from the own one.
+ * Messages between nodes. A message with the scope `open` is accepted from any cluster of the
+ * district, because nodes must discover each other before they share a cluster. A message with the
+ * scope `group` is accepted only from the node's own cluster.
  */
 export const messages = {
   /**
-   * Multicast, with keys: a sender that is not remembered has to prove that it is running now.
-   * Handled by the wire alone.
+   * Multicast if keys are configured: challenges an unknown sender to prove that its messages are
+   * not replayed. Handled entirely by the wire layer.
    */
   'wire.challenge': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, nonce: nonceSchema }),
   },
-  /** Multicast: the answer to challenges, which proves that the sender is running now. */
+  /** Multicast response to challenges, which proves that the sender is currently running. */
   'wire.proof': {
     scope: 'open',
     payload: Type.Object({
@@ -129,7 +140,10 @@ export const messages = {
       nonces: Type.Array(nonceSchema, { minItems: 1, maxItems: NONCES_MAX }),
     }),
   },
-  /** Multicast: a node introduces itself. With `asks`, the others announce themselves at once. */
+  /**
+   * Multicast announcement of a node. If `asks` is set, the recipients announce themselves
+   * immediately.
+   */
   'membership.announce': {
     scope: 'open',
     payload: Type.Object({
@@ -140,21 +154,23 @@ export const messages = {
       asks: Type.Boolean(),
       versions: Type.Tuple([count, count]),
       contract: digest,
-      /** Digests of earlier contracts and of the next one, which the node accepts too. */
+      /**
+       * Digests of the earlier and the next cluster configurations, which the node also accepts.
+       */
       former: Type.Optional(Type.Array(digest, { maxItems: FORMER_MAX })),
       next: Type.Optional(digest),
       intersection: Type.Optional(Type.Object({ id: Type.String({ maxLength: 200 }), digest })),
       leader: Type.Optional(nameSchema),
       term: count,
-      /** An observer wants `node.alarms` as an answer. */
+      /** Set by an observer to request `node.alarms` in response. */
       alarms: Type.Optional(Type.Boolean()),
-      /** An observer wants `node.forecast` as an answer. */
+      /** Set by an observer to request `node.forecast` in response. */
       forecast: Type.Optional(Type.Boolean()),
     }),
   },
   /**
-   * To an observer that asked: what is wrong at this node now, and what stands there by order. Nothing
-   * is sent while there is neither.
+   * Response to an observer: the node's active alarms and operator overrides. Not sent if there are
+   * none.
    */
   'node.alarms': {
     scope: 'open',
@@ -162,12 +178,15 @@ export const messages = {
       district: nameSchema,
       alarms: Type.Array(alarmSchema, { maxItems: ALARMS_MAX }),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
-      /** As an answer to `phases.ask`: the lamps that are shown, and the sensors that report. */
+      /**
+       * Only in response to `phases.ask`: the current lamp states and the sensors that have
+       * reported.
+       */
       lamps: Type.Optional(recordOf(lampSchema)),
       sensors: Type.Optional(Type.Array(sensorName, { maxItems: SENSORS_TOLD_MAX })),
     }),
   },
-  /** To whoever asked: when the signal groups of this node turn green, and when their greens end. */
+  /** Response to an observer: the forecast start and end of green for the node's signal groups. */
   'node.forecast': {
     scope: 'open',
     payload: Type.Object({
@@ -177,8 +196,8 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by an operator, who sees to what is wrong with `about`. Nodes with such alarms answer
-   * with `node.alarms`.
+   * Multicast by an operator to acknowledge the alarms whose subject is `about`. Nodes with such
+   * alarms respond with `node.alarms`.
    */
   'node.acknowledge': {
     scope: 'open',
@@ -189,30 +208,34 @@ export const messages = {
       reply: addressSchema,
     }),
   },
-  /** Multicast: the node leaves cleanly. */
+  /** Multicast by a node that leaves the cluster gracefully. */
   'membership.goodbye': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, why: Type.Enum(['goodbye', 'refused']) }),
   },
   /**
-   * Multicast: the whole contract, so that a node with another one can report which keys differ.
+   * Multicast of the full cluster configuration, so that a node with a different one can report
+   * which keys differ.
    */
   'membership.contract': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, contract: contractSchema }),
   },
-  /** To the address at which another node announced the sender's own id. */
+  /** Duplicate id check, sent to the address at which another node announced the sender's id. */
   'membership.challenge': {
     scope: 'open',
     payload: Type.Object({
       district: nameSchema,
       store: nameSchema,
       reply: addressSchema,
-      /** How long the sender has had a leader and peers without a break. */
+      /** Time for which the sender has continuously had a leader and peers. */
       presentMs: Type.Optional(milliseconds),
     }),
   },
-  /** To a node that announced the incarnation `announced`: a later one, `known`, is known here. */
+  /**
+   * Notifies a node that its announced incarnation (`announced`) is older than the one that the
+   * sender knows (`known`).
+   */
   'membership.life': {
     scope: 'open',
     payload: Type.Object({
@@ -222,9 +245,12 @@ export const messages = {
       known: count,
     }),
   },
-  /** The answer to a challenge: this node is running. */
+  /** Response to `membership.challenge`, which confirms that the sender is running. */
   'membership.present': { scope: 'open', payload: Type.Object({ store: nameSchema }) },
-  /** To the leader, whose view differs: checksums of the parts of the sender's view. */
+  /**
+   * Sent to the leader if the membership views differ: a checksum for each part of the sender's
+   * view.
+   */
   'membership.compare': {
     scope: 'group',
     payload: Type.Object({
@@ -232,7 +258,10 @@ export const messages = {
       reply: addressSchema,
     }),
   },
-  /** The leader's answer, once for each part that differs: its members. */
+  /**
+   * The leader's response to `membership.compare`: the members in one part of the view that
+   * differs.
+   */
   'membership.view': {
     scope: 'group',
     payload: Type.Object({
@@ -248,14 +277,14 @@ export const messages = {
       ),
     }),
   },
-  /** Multicast: asks for the promise to accept no lower ballot (Paxos, phase 1a). */
+  /** Multicast request for a promise to accept no lower ballot (Paxos, phase 1a). */
   'genesis.prepare': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, ballot: ballotSchema }),
   },
   /**
-   * Multicast: the greatest ballot that the sender promised, and the proposal it accepted last
-   * (Paxos, phase 1b). To a lower ballot this is the rejection.
+   * Multicast of the highest ballot that the sender has promised and the last proposal that it
+   * accepted (Paxos, phase 1b). It also serves as the rejection of a lower ballot.
    */
   'genesis.promise': {
     scope: 'open',
@@ -266,30 +295,33 @@ export const messages = {
       accepted: Type.Optional(proposalSchema),
     }),
   },
-  /** Multicast: asks to accept this group (Paxos, phase 2a). */
+  /** Multicast request to accept the proposed cluster (Paxos, phase 2a). */
   'genesis.propose': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, ...proposalFields }),
   },
-  /** Multicast: the sender has accepted the proposal of this ballot (Paxos, phase 2b). */
+  /**
+   * Multicast confirmation that the sender has accepted the proposal of this ballot (Paxos, phase
+   * 2b).
+   */
   'genesis.accept': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, store: nameSchema, ballot: ballotSchema }),
   },
   /**
-   * Multicast: the sender may leave its group for the group `wanted`, if that group's leader
-   * answers.
+   * Multicast request to merge into the cluster `wanted`. The sender may leave its own cluster if
+   * that cluster's leader responds.
    */
   'merge.ask': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, wanted: nameSchema, reply: addressSchema }),
   },
-  /** The answer of the leader of the wanted group, which is named in the header. */
+  /** Response to `merge.ask` from the leader of the target cluster, whose name is in the header. */
   'merge.welcome': { scope: 'open', payload: Type.Object({ district: nameSchema }) },
   /**
-   * The heartbeat, with the state of the sender's log. In a small view every node multicasts it. In
-   * a large one the leader does, and voters send it to the leader. The leader adds the checksum of
-   * its `view`, without itself.
+   * Heartbeat, which includes the state of the sender's log. In a small membership view, every node
+   * multicasts it. In a large view, only the leader multicasts it, and voters send theirs to the
+   * leader. The leader adds `view`, the checksum of its view excluding itself.
    */
   'detector.beat': {
     scope: 'group',
@@ -302,47 +334,53 @@ export const messages = {
       view: Type.Optional(count),
     }),
   },
-  /** The heartbeat of a large view, sent to one monitor after another. */
+  /** Ring heartbeat in a large membership view, sent to each of the node's monitors in turn. */
   'detector.pulse': { scope: 'group', payload: Type.Object({}) },
-  /** Asks a peer whether it is running (SWIM's ping), possibly `for` another node. */
+  /** Liveness probe (SWIM's ping). `for` is set if the probe is sent on behalf of another node. */
   'detector.probe': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
-  /** The answer to a probe (SWIM's ack). `for` is copied from the probe. */
+  /** Response to a probe (SWIM's ack). `for` is copied from the probe. */
   'detector.alive': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
-  /** Asks a helper to probe `peer` (SWIM's ping-req). */
+  /** Request to probe `peer` on the sender's behalf (SWIM's ping-req). */
   'detector.ask': { scope: 'group', payload: Type.Object({ peer: nameSchema }) },
-  /** A helper's answer: this incarnation of `peer` answered its probe (SWIM's indirect ack). */
+  /**
+   * Response to `detector.ask`: this incarnation of `peer` responded to the probe (SWIM's indirect
+   * ack).
+   */
   'detector.vouch': {
     scope: 'group',
     payload: Type.Object({ peer: nameSchema, peerIncarnation: count }),
   },
-  /** Multicast by a monitor: this incarnation of `peer` has failed (SWIM's confirm message). */
+  /**
+   * Dead notice, multicast by a monitor: this incarnation of `peer` has failed (SWIM's confirm
+   * message).
+   */
   'detector.obituary': {
     scope: 'group',
     payload: Type.Object({ peer: nameSchema, peerIncarnation: count, reason: text }),
   },
   /**
-   * Pre-vote request: would the receiver vote for the sender in `term`? It changes no state (Raft
-   * thesis, section 9.6).
+   * Pre-vote request: checks whether the recipient would vote for the sender in `term`. It changes
+   * no state (Raft thesis, section 9.6).
    */
   'election.poll': { scope: 'group', payload: Type.Object({ term: count, ...logEnd }) },
-  /** Pre-vote response. A rejection says where the voter's log ends. */
+  /** Pre-vote response. A rejection contains the term and index of the voter's last log entry. */
   'election.lean': {
     scope: 'group',
     payload: Type.Object({ term: count, store: nameSchema, granted: Type.Boolean(), ...logEnd }),
   },
-  /** RequestVote: a candidate asks for votes (Raft, section 5.2). */
+  /** RequestVote: a candidate requests votes (Raft, section 5.2). */
   'election.claim': {
     scope: 'group',
     payload: Type.Object({ term: count, transfer: Type.Boolean(), ...logEnd }),
   },
-  /** The response to RequestVote. A node grants one vote in a term. */
+  /** RequestVote response. A node grants at most one vote per term. */
   'election.vote': {
     scope: 'group',
     payload: Type.Object({ term: count, store: nameSchema, granted: Type.Boolean(), ...logEnd }),
   },
   /**
-   * TimeoutNow: a leader that stops asks a voter with a complete log to start an election at once
-   * (Raft thesis, section 3.10).
+   * TimeoutNow: a leader that is shutting down instructs an up-to-date voter to start an election
+   * immediately (Raft thesis, section 3.10).
    */
   'election.handover': { scope: 'group', payload: Type.Object({ term: count }) },
   /** AppendEntries: the leader's entries after (`prevIndex`, `prevTerm`), and its commit index. */
@@ -356,27 +394,32 @@ export const messages = {
       commit: count,
     }),
   },
-  /** A follower has the leader's log up to `index` on disk. */
+  /** AppendEntries success: the follower has persisted the leader's log up to `index`. */
   'replica.ack': {
     scope: 'group',
     payload: Type.Object({ term: count, store: nameSchema, index: count }),
   },
-  /** A follower lacks the entries after `index`, the last place where its log may match. */
+  /**
+   * AppendEntries failure: the follower needs the entries after `index`, the last index at which
+   * its log may match the leader's.
+   */
   'replica.nack': {
     scope: 'group',
     payload: Type.Object({
       term: count,
       index: count,
-      /** The leader lacks entries up to this one, although they were committed. */
+      /** Index of the last committed entry that the leader lacks. */
       lost: Type.Optional(count),
     }),
   },
-  /** A node that is far behind asks for the snapshot at `index`, from the character `offset` on. */
+  /** Request from a lagging node for the snapshot at `index`, starting at character `offset`. */
   'replica.fetch': {
     scope: 'group',
     payload: Type.Object({ term: count, index: count, offset: count }),
   },
-  /** InstallSnapshot: a part of the snapshot at `index`, which has `total` characters. */
+  /**
+   * InstallSnapshot: one chunk of the snapshot at `index`, whose full length is `total` characters.
+   */
   'replica.chunk': {
     scope: 'group',
     payload: Type.Object({
@@ -388,11 +431,11 @@ export const messages = {
       data: Type.String({ maxLength: CHUNK_CHARS_MAX }),
     }),
   },
-  /** Asks the leader to append `command`. */
+  /** Request to the leader to append `command` to the log. */
   'replica.propose': { scope: 'group', payload: Type.Object({ ticket: count, command }) },
   /**
-   * The leader's answer: the command was appended at `index`, or rejected because of `problems`.
-   * After a `transient` rejection the same command may be sent again.
+   * Response to `replica.propose`: the command was appended at `index`, or rejected because of
+   * `problems`. After a `transient` rejection, the command may be retried.
    */
   'replica.answer': {
     scope: 'group',
@@ -403,17 +446,17 @@ export const messages = {
       transient: Type.Boolean(),
     }),
   },
-  /** Multicast by the leader, which asks for a read lease. Each round has its own number. */
+  /** Multicast by the leader to request a read lease. Each round has its own number. */
   'lease.renew': { scope: 'group', payload: Type.Object({ term: count, round: count }) },
-  /** A voter that is in exactly this term grants the round. */
+  /** Grants one lease round. Sent only by a voter whose term equals the leader's. */
   'lease.grant': {
     scope: 'group',
     payload: Type.Object({ term: count, round: count, store: nameSchema }),
   },
   /**
-   * Asks the leader for the group's time. `sentMs` is the sender's own clock and is returned.
-   * `heard` is the last answer in `term`; it shows the leader since when the sender has been in
-   * this group.
+   * Requests the cluster time from the leader. `sentMs` is the sender's local time, which the
+   * response echoes. `heard` is the last response received in `term`; it proves to the leader that
+   * the sender was in this cluster at that time.
    */
   'timekeeper.ask': {
     scope: 'group',
@@ -422,7 +465,10 @@ export const messages = {
       heard: Type.Optional(Type.Object({ term: count, groupMs: milliseconds })),
     }),
   },
-  /** The leader's answer: the group's time when it answered, and the incarnation that asked. */
+  /**
+   * Response to `timekeeper.ask`: the cluster time of the response, and the requester's incarnation
+   * (`life`).
+   */
   'timekeeper.tell': {
     scope: 'group',
     payload: Type.Object({
@@ -433,8 +479,9 @@ export const messages = {
     }),
   },
   /**
-   * To the leader, from a node of a shared intersection: groups with pedestrian calls at its
-   * cabinet, and whether its lamps cannot be lit. The leader forgets it unless it is repeated.
+   * Sent to the leader by a node of a shared intersection: the signal groups with pedestrian calls
+   * at its cabinet, and whether its lamps are unavailable. The report expires unless it is
+   * repeated.
    */
   'demand.tell': {
     scope: 'group',
@@ -445,14 +492,14 @@ export const messages = {
     }),
   },
   /**
-   * To the leader: for each signal group of an intersection, the recent vehicles an hour and the
-   * share of time in which its green was used. It influences plans alone, and no plan decides which
-   * groups may be green together.
+   * Sent to the leader: the recent flow and green utilisation of each signal group of an
+   * intersection. The data affects only plans, and no plan can change which signal groups may be
+   * green together.
    */
   'arrivals.tell': { scope: 'group', payload: Type.Object(flowFields) },
   /**
-   * Multicast: vehicles that are about to leave an intersection towards its neighbours, and the
-   * neighbours from which nobody can arrive, because the street is full.
+   * Multicast of the vehicles that are about to leave an intersection towards its neighbours, and
+   * of the neighbours whose street to this intersection is full.
    */
   'arrivals.forecast': {
     scope: 'group',
@@ -471,23 +518,23 @@ export const messages = {
     }),
   },
   /**
-   * By an operator, to all nodes: asks what their lamps follow, and for reports of changes for a
-   * while.
+   * Multicast by an operator to request each node's control status, and to subscribe to changes for
+   * `forMs`.
    */
   'phases.ask': {
     scope: 'group',
     payload: Type.Object({
       reply: addressSchema,
       forMs: Type.Integer({ minimum: 0, maximum: FOLLOW_MS_MAX }),
-      /** The operator wants `node.alarms` as well, also where nothing is wrong. */
+      /** Also requests `node.alarms`, even from nodes without active alarms. */
       alarms: Type.Optional(Type.Boolean()),
-      /** The operator wants `node.forecast` as well, for as long. */
+      /** Also subscribes to `node.forecast` for the same duration. */
       forecast: Type.Optional(Type.Boolean()),
     }),
   },
   /**
-   * What the lamps of an intersection follow. It is sent as an answer (`asked`), when a plan or a
-   * call is taken from the log (`taken`), or when a stage turns green because of it (`lit`).
+   * Control status of an intersection. Sent in response to a request (`asked`), when a plan or call
+   * is applied from the log (`taken`), or when a stage turns green as a result (`lit`).
    */
   'phases.tell': {
     scope: 'group',
@@ -506,15 +553,15 @@ const peer = nameSchema;
 const reason = text;
 
 /**
- * Facts: what a machine or an effect has established. They go to every machine of the node that
- * handles them.
+ * Local events (facts), emitted by a machine or an effect. The bus delivers each one to every
+ * machine of the node that handles it.
  */
 export const facts = {
-  /** The transport listens at this address. Its port may be higher than the district's. */
+  /** The transport is listening at this address. The port may be higher than the configured one. */
   'wire.opened': Type.Object(addressFields),
   /**
-   * The connection to a peer broke (`reset`), was `refused`, led nowhere (`unreachable`), or its queue
-   * was full (`overflow`).
+   * The connection to a peer was `reset` or `refused`, the peer was `unreachable`, or the send
+   * queue was full (`overflow`).
    */
   'wire.lost': Type.Object({
     peer,
@@ -524,7 +571,7 @@ export const facts = {
   'wire.refused': Type.Object({ reason, code: Type.Optional(text), peer: Type.Optional(text) }),
   /** A message was sent. `counter` identifies it within this incarnation. */
   'wire.said': Type.Object({ message: text, to: text, counter: count, bytes: count }),
-  /** A repeated message was received and dropped. */
+  /** A duplicate message was received and dropped. */
   'wire.repeated': Type.Object({
     message: text,
     peer,
@@ -532,41 +579,49 @@ export const facts = {
     counter: count,
     bytes: count,
   }),
-  /** The batch with this ticket is durable. */
+  /** The write batch with this ticket is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
-  /** The time that `clock.wake` asked for has come. */
+  /** A timer set with `clock.wake` has fired. */
   'clock.due': Type.Object({ id: text, atMs: milliseconds }),
-  /** The time of day in the district's time zone, in minutes since midnight. */
+  /**
+   * The time of day in the district's time zone, in minutes since midnight. Response to
+   * `clock.ask`.
+   */
   'clock.told': Type.Object({
     minute: Type.Integer({ minimum: 0, maximum: 1439 }),
     today: Type.Optional(Type.Array(text)),
     yesterday: Type.Optional(Type.Array(text)),
-    /** The host's time of day in milliseconds since the Unix epoch. */
+    /** The host's wall-clock time, in milliseconds since the Unix epoch. */
     wallMs: Type.Optional(Type.Number()),
   }),
-  /** The orders that stand at this node's intersection from now on. */
+  /**
+   * The operator overrides at this node's intersection have changed. `orders` lists the active
+   * ones.
+   */
   'orders.changed': Type.Object({ orders: Type.Array(orderSchema) }),
-  /** What the lamp driver shows. */
+  /** The lamp driver reported the current lamp states. */
   'lamps.shown': Type.Object({ lamps: recordOf(lampSchema) }),
   /** The lamp driver rejected a sequence or this node. `code` is set if the driver is latched. */
   'lamps.refused': Type.Object({ reason, code: Type.Optional(Type.Enum(['latched'])) }),
-  /** The lamp driver follows the sequence with this ticket from now on, and no earlier one. */
+  /**
+   * The lamp driver accepted the sequence with this ticket, which replaces all earlier sequences.
+   */
   'lamps.accepted': Type.Object({ ticket: count }),
   /**
-   * The lamp driver is connected. `boundMs` is how exactly its clock is known; the fact is repeated
-   * when that changes.
+   * The lamp driver is connected. `boundMs` is the error bound of the node's estimate of the
+   * driver's clock; the event is emitted again when the bound changes.
    */
   'lamps.ready': Type.Object({ boundMs: Type.Optional(milliseconds) }),
   /**
-   * The connection to the lamp driver is lost. `code` is set if the driver is reachable, but has a
+   * The connection to the lamp driver was lost. `code` is set if the driver is reachable but has a
    * different description of the intersection.
    */
   'lamps.lost': Type.Object({ reason, code: Type.Optional(Type.Enum(['descriptionMismatch'])) }),
-  /** The lamp driver knows a later incarnation of this node and rejects this one. */
+  /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**
-   * An input of the cabinet: a preemption (rail, fire) or a pedestrian call. A detector that sees
-   * people at a crossing calls in the same way.
+   * A cabinet input changed: a preemption (rail, fire) or a pedestrian call. Pedestrian detectors
+   * place calls with the same event.
    */
   'lamps.input': Type.Object({
     input: Type.Enum(['preempt', 'call']),
@@ -576,25 +631,29 @@ export const facts = {
   /** The readings of all sensors of the intersection for one step. */
   'sensors.read': Type.Object(readFields),
   /**
-   * A sensor has failed: it is silent (`noActivity`), always occupied (`maxPresence`), or reports the
-   * impossible (`erraticCounts`). The groups of its lanes are on recall until it is restored.
+   * A sensor has failed: it reports no activity (`noActivity`), permanent occupancy (`maxPresence`)
+   * or implausible counts (`erraticCounts`). The signal groups of its lanes are on recall until it
+   * recovers.
    */
   'sensors.failed': Type.Object({
     sensor: text,
     fault: Type.Enum(SENSOR_FAULTS),
     groups: Type.Array(text),
   }),
-  /** A failed sensor works again. */
+  /** A failed sensor has recovered. */
   'sensors.restored': Type.Object({ sensor: text }),
   /**
-   * The traffic estimate for this intersection, as far as its sensors allow. `lanes`: the vehicles
-   * of each lane from the stop line upstream, with the earliest time at the stop line, the time
-   * waited, and the groups that would serve them, any one of which is enough. Those who wait at a
-   * crossing have a row of their own, as if they were one vehicle. `coming`: vehicles on their way
-   * from neighbours, which the sensors cannot see yet. `flows`: recent vehicles a second
-   * for each group. `inside`: vehicles between the stop lines. `stuck`: groups whose first vehicle
-   * does not go at green. `barred`: the same at a permissive green. `overdue`: groups that must be
-   * served next, the most urgent first.
+   * The traffic estimate for this intersection, derived from its sensors.
+   *
+   * - `lanes`: the vehicles on each lane, from the stop line upstream. Each has its earliest
+   *   arrival time at the stop line, its waiting time, and the signal groups that can serve it (any
+   *   one suffices). The pedestrians at a crossing form a separate lane with one entry.
+   * - `coming`: vehicles that are approaching from neighbours but are not yet within sensor range.
+   * - `flows`: the recent flow of each signal group, in vehicles per second.
+   * - `inside`: the number of vehicles inside the intersection.
+   * - `stuck`: signal groups whose first vehicle does not move on green.
+   * - `barred`: signal groups whose first vehicle does not move on a permissive green.
+   * - `overdue`: signal groups that must be served next, most urgent first.
    */
   'arrivals.expected': Type.Object({
     sensing: Type.Enum(SENSING),
@@ -607,13 +666,18 @@ export const facts = {
     barred: Type.Array(text),
     overdue: Type.Array(text),
   }),
-  /** On the leader: what its own sensors counted, as in `arrivals.tell`. */
+  /**
+   * Leader only: the flows measured by the leader's own sensors, in the format of `arrivals.tell`.
+   */
   'arrivals.counted': Type.Object(flowFields),
-  /** There are no sensor readings, or none any more, so nothing is known of the traffic. */
+  /** Sensor readings are absent or have stopped, so no traffic estimate is available. */
   'arrivals.lost': Type.Object({ reason }),
-  /** An operator asked this node to stop. */
+  /** An operator requested this node to stop. */
   'node.stopping': Type.Object({}),
-  /** An announcement of the same district with a compatible contract arrived, from any group. */
+  /**
+   * An announcement was received from a node of this district, in any cluster, with a compatible
+   * cluster configuration.
+   */
   'membership.sighted': Type.Object({
     peer,
     store: nameSchema,
@@ -623,30 +687,32 @@ export const facts = {
     ...addressFields,
   }),
   /**
-   * Others know the incarnation `by` of this node, which is later than the present one, and no
-   * other node answers to its id. The node has to restart with an incarnation above `by`.
+   * Peers have seen a newer incarnation (`by`) of this node, and no other running node has its id.
+   * The node must restart with an incarnation above `by`.
    */
   'membership.outlived': Type.Object({ by: count }),
-  /** No other node answers to this node's id, so it may take part. */
+  /** The duplicate id check found no other node with this id, so the node may take part. */
   'membership.settled': Type.Object({}),
-  /** A peer has entered the view. */
+  /** A peer was added to the membership view. */
   'membership.joined': Type.Object({
     peer,
     peerIncarnation: count,
     store: nameSchema,
     ...addressFields,
   }),
-  /** A peer has left the view. */
+  /** A peer was removed from the membership view. */
   'membership.left': Type.Object({
     peer,
     how: Type.Enum(['goodbye', 'failed', 'refused', 'restarted']),
     reason,
   }),
-  /** The leader's view lacks this peer, which is in ours. It may have failed. */
+  /**
+   * A peer in this node's membership view is missing from the leader's view, and may have failed.
+   */
   'membership.doubted': Type.Object({ peer }),
   /**
-   * A node was rejected because of its contract, its protocol version or its description. `code` is
-   * set if the contracts differ.
+   * A peer was rejected because of its cluster configuration, protocol version or intersection
+   * description. `code` is set if the cluster configurations differ.
    */
   'membership.refused': Type.Object({
     peer,
@@ -655,20 +721,23 @@ export const facts = {
   }),
   /** Another node has this node's id. */
   'membership.duplicate': Type.Object({ reason }),
-  /** This node belongs to `group`. `voters` are the group's first voters, if they are known. */
+  /**
+   * This node has joined the cluster `group`. `voters` lists the cluster's initial voters, if
+   * known.
+   */
   'genesis.formed': Type.Object({
     group: nameSchema,
     voters: Type.Optional(Type.Array(voterSchema)),
   }),
   /**
-   * This node has left its group for `group` and has to restart with the present content of its
-   * store.
+   * This node has left its cluster to merge into the cluster `group`, and must restart from the
+   * current content of its store.
    */
   'merge.yielded': Type.Object({ group: nameSchema }),
   /**
-   * `timing` is in force from now on, and the contracts `former` and `next` are accepted of others
-   * too. `changes` lists the keys that differ from the node's timing until now. It is empty when
-   * only the accepted contracts changed.
+   * The cluster configuration has changed. `timing` is now in effect, and peers with the
+   * configurations `former` or `next` are also accepted. `changes` lists the keys that differ from
+   * the previous timing; it is empty if only the set of accepted configurations changed.
    */
   'contract.changed': Type.Object({
     timing: timingSchema,
@@ -676,50 +745,57 @@ export const facts = {
     next: Type.Optional(timingSchema),
     changes: Type.Array(text),
   }),
-  /** The node and its intersection are in the replicated state. */
+  /** The node and its intersection are registered in the replicated state. */
   'enrolment.enrolled': Type.Object({}),
   /** The leader rejected the description of this node's intersection. */
   'enrolment.refused': Type.Object({ reason }),
-  /** A peer may have failed, with the reason for the suspicion. */
+  /** The failure detector suspects that a peer has failed. */
   'detector.suspected': Type.Object({ peer, reason, phi: Type.Number() }),
-  /** A suspected peer sent something again. */
+  /** A message was received from a suspected peer, so the suspicion is cleared. */
   'detector.cleared': Type.Object({ peer }),
-  /** A peer counts as failed. */
+  /** The failure detector has declared a peer failed. */
   'detector.failed': Type.Object({ peer, reason }),
-  /** The node has entered a term. */
+  /** The node has advanced to a new term. */
   'election.advanced': Type.Object({ term: count }),
-  /** `leader` was elected in `term`. */
+  /** `leader` was elected leader in `term`. */
   'election.elected': Type.Object({ leader: nameSchema, term: count }),
-  /** The leader of `term` is lost or has stepped down. */
+  /** The leader of `term` is unreachable or has stepped down. */
   'election.lost': Type.Object({ term: count, reason }),
-  /** The log ends at `index`, in `term`. It is known to match the leader's up to `matched`. */
+  /**
+   * The last log entry now has this `index` and `term`. The log is known to match the leader's up
+   * to index `matched`.
+   */
   'replica.appended': Type.Object({ index: count, term: count, matched: count, commit: count }),
   /**
-   * `voters` form the configuration as soon as the entry is in the log. Until it is known to be
-   * committed, `former` are the voters before it.
+   * The set of voters has changed. `voters` takes effect as soon as its entry is in the log.
+   * `former` lists the previous voters until the entry is known to be committed.
    */
   'replica.configured': Type.Object({
     voters: Type.Array(voterSchema),
     former: Type.Optional(Type.Array(voterSchema)),
     index: count,
   }),
-  /** The entry at `index` is committed. */
+  /** The log entry at `index` is committed. */
   'replica.committed': Type.Object({ index: count, term: count, command }),
-  /** The leader rejected a peer's command, or, if `code` is set, committed entries are lost. */
+  /**
+   * The leader rejected a peer's command or, if `code` is set, committed entries have been lost.
+   */
   'replica.refused': Type.Object({
     peer,
     reason,
     code: Type.Optional(Type.Enum(['entriesLost'])),
   }),
   /**
-   * A leader that stops accepts no more commands. `holders` are the voters with its complete log.
+   * The leader is shutting down and accepts no more commands. `holders` lists the voters that have
+   * its complete log.
    */
   'replica.drained': Type.Object({ holders: Type.Array(nameSchema) }),
   /**
-   * The state was replaced by a snapshot. What was derived from earlier commits is no longer valid.
+   * The replicated state was replaced by a snapshot. Data derived from earlier commits is no longer
+   * valid.
    */
   'replica.restored': Type.Object({ index: count, term: count, state: stateSchema }),
-  /** The answer to a `replica.request` with this ticket. */
+  /** Response to the `replica.request` with this ticket. */
   'replica.answered': Type.Object({
     owner: text,
     ticket: count,
@@ -728,7 +804,7 @@ export const facts = {
     transient: Type.Boolean(),
   }),
   /**
-   * The answer to a `lease.ask` with this ticket: all entries up to `index` are committed and
+   * Response to the `lease.ask` with this ticket: all entries up to `index` are committed and
    * applied.
    */
   'lease.answered': Type.Object({
@@ -738,42 +814,47 @@ export const facts = {
     problems: Type.Array(text),
     transient: Type.Boolean(),
   }),
-  /** The monotonic clock stood still or jumped, by about this much. */
+  /** The monotonic clock paused or jumped by approximately `byMs`. */
   'clock.jumped': Type.Object({ byMs: milliseconds }),
   /**
-   * On the leader: `peer` was in this group at the time `sinceMs` of the timescale `term`, or
-   * later.
+   * Leader only: `peer` was a member of this cluster at or after time `sinceMs` on the timescale of
+   * `term`.
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * On the leader: its timescale is its own clock plus `offsetMs`. `related` gives the largest
-   * difference from earlier timescales, the latest first.
+   * Leader only: the leader's timescale is its local clock plus `offsetMs`. `related` gives the
+   * maximum difference from each earlier timescale, newest first.
    */
   'timekeeper.kept': Type.Object({
     term: count,
     offsetMs: milliseconds,
     related: Type.Array(Type.Object({ term: count, boundMs: milliseconds })),
   }),
-  /** Nothing is known of the group's time any more. */
+  /** The node's estimate of the cluster time is no longer valid. */
   'timekeeper.voided': Type.Object({ reason }),
   /**
-   * No right of way of another group can affect this node any more, so it counts as present in this
-   * one.
+   * All rights of way that another cluster may have granted to this node have expired, so the node
+   * now counts as present in this cluster.
    */
   'holder.settled': Type.Object({}),
-  /** The log contains a later incarnation of this node. */
+  /** The log contains a newer incarnation (`by`) of this node. */
   'holder.outlived': Type.Object({ by: count }),
-  /** The progress of this node at its shared intersection: settling, entering or following. */
+  /**
+   * This node's mode at its shared intersection has changed: `settling`, `entering` or `following`.
+   */
   'holder.changed': Type.Object({ mode: text }),
-  /** The calls and the lamp state at this node's cabinet, as in `demand.tell`. */
+  /**
+   * The pedestrian calls or the availability of the lamps at this node's cabinet have changed. The
+   * fields are those of `demand.tell`.
+   */
   'demand.changed': Type.Object({
     intersection: text,
     calls: Type.Array(text),
     isDark: Type.Boolean(),
   }),
   /**
-   * The group's time is the node's clock plus `offsetMs`, to within `boundMs`. With `isOwn`, the
-   * group's time is this node's clock by definition and never drifts from it.
+   * The cluster time is the node's clock plus `offsetMs`, with an error of at most `boundMs`. If
+   * `isOwn` is true, this node's clock defines the cluster time, so there is no drift.
    */
   'timekeeper.synced': Type.Object({
     offsetMs: milliseconds,
@@ -782,11 +863,12 @@ export const facts = {
     isOwn: Type.Boolean(),
   }),
   /**
-   * A stage turned green, with the plan or the call that it follows, if any. `mode` is `adaptive` or
-   * `actuated` (by sensors), `coordinated` (by the plan), `fixed` (by the plan, without the group's
-   * time), `free` (without a plan) or `preempted`. `endedBy`: why sensors ended the green before it:
-   * nobody came any more for a while (`gapOut`), or it had lasted to its maximum (`maxOut`). Without
-   * it that green was forced off: by the plan, for a call, or because others were worth more.
+   * A stage turned green. `plan` or `call` is the plan or call that it serves, if any. `mode` is
+   * `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by the plan), `fixed` (timed
+   * by the plan, without the cluster time), `free` (no plan) or `preempted`. `endedBy` is set if
+   * the previous green ended because of a gap in traffic (`gapOut`) or reached its maximum
+   * (`maxOut`). Otherwise that green was forced off by the plan, by a call, or in favour of higher
+   * demand elsewhere.
    */
   'phases.changed': Type.Object({
     stage: text,
@@ -797,8 +879,8 @@ export const facts = {
     endedBy: Type.Optional(Type.Enum(['gapOut', 'maxOut'])),
   }),
   /**
-   * For some minutes many more vehicles waited than adaptive control had foreseen. The intersection
-   * runs its imported program for `forS` seconds.
+   * For several minutes, queues were much longer than adaptive control predicted. The intersection
+   * falls back to its imported program for `forS` seconds.
    */
   'phases.doubted': Type.Object({ forS: Type.Number() }),
 } as const;
@@ -807,11 +889,14 @@ export type MessageType = keyof typeof messages;
 export type FactType = keyof typeof facts;
 type Payloads = { [K in MessageType]: Static<(typeof messages)[K]['payload']> };
 
-/** A message as a machine sends it: flat and without a header. */
+/**
+ * A message between nodes, as a machine sends it: the `type` and the payload fields in one flat
+ * object, without the header.
+ */
 export type Message = { [K in MessageType]: { type: K } & Payloads[K] }[MessageType];
 /**
- * A message as a machine receives it, with its sender, group, incarnation and time of arrival. The
- * counter is for journals only.
+ * A message as a machine receives it, with the sender's id, cluster and incarnation, and the
+ * arrival time. `counter` is used only for the journal.
  */
 export type Heard<M extends Message = Message> = M & {
   from: string;
@@ -822,19 +907,22 @@ export type Heard<M extends Message = Message> = M & {
   at: number;
 };
 /**
- * What machines of one node pass on beside the fields of a fact. Journals and inspectors leave it
- * out (`withoutState`), because it would be most of their output.
+ * Extra fields of local events that are passed only between the machines of a node. Journals and
+ * inspectors omit them (`withoutState`), because they would dominate the output.
  */
 interface WithinNode {
-  /** The state after the entry, so that only the replica applies commands. */
+  /** The replicated state after the entry, so that only the replica has to apply commands. */
   'replica.committed': { state?: State };
 }
 type Beside<K> = K extends keyof WithinNode ? WithinNode[K] : unknown;
-/** A fact as a machine emits it. */
+/**
+ * A local event, as a machine or an effect emits it. Local events never leave the node.
+ * `docs/journal.md` describes those that are written to the journal.
+ */
 export type Fact = {
   [K in FactType]: { type: K } & Static<(typeof facts)[K]> & Beside<K>;
 }[FactType];
-/** The event as journals and inspectors record it. */
+/** Returns the event without the replicated state, for journals and inspectors. */
 export const withoutState = <E extends { readonly type: string }>(event: E): E => {
   if (event.type !== 'replica.committed') return event;
   const { state: _, ...rest } = event as E & { state?: unknown };
@@ -844,18 +932,20 @@ export const withoutState = <E extends { readonly type: string }>(event: E): E =
 export type Stamped<E> = E & { at: number };
 
 /**
- * Asks the wire to send a message to all nodes, to a peer, or to an address if the node there is
- * not known yet.
+ * Request to send a message to all nodes, to a peer by id, or to the address of a node that is not
+ * yet known.
  */
 export type Send<M extends Message = Message> = {
   type: 'wire.send';
   to: string | { host: string; port: number };
   message: M;
 };
-/** The address of all nodes. No node may have this id. */
+/** The broadcast recipient. No node may have this id. */
 export const ALL = '*';
 
-/** Asks for a durable write. The answer is `storage.written` with the same owner and ticket. */
+/**
+ * Request for a durable write. The response is `storage.written` with the same owner and ticket.
+ */
 export type Write = {
   type: 'storage.write';
   owner: string;
@@ -865,8 +955,8 @@ export type Write = {
   removes: { from: string; until: string }[];
 };
 /**
- * Asks to empty the store, give it another id and write `puts`, in one durable step. The answer is
- * the same as for a write. This incarnation writes and sends nothing afterwards.
+ * Request to clear the store, assign it a new id and write `puts`, in one atomic and durable step.
+ * The response is `storage.written`. The current incarnation writes and sends nothing afterwards.
  */
 export type Reset = {
   type: 'storage.reset';
@@ -875,40 +965,45 @@ export type Reset = {
   puts: { key: string; value: unknown }[];
 };
 /**
- * Asks for a `clock.due` when the node's clock reaches `atMs`. A later request with the same id
- * replaces it.
+ * Sets a timer that emits `clock.due` when the node's clock reaches `atMs`. A later request with
+ * the same id replaces the timer.
  */
 export type Wake = { type: 'clock.wake'; id: string; atMs: number };
-/** Asks for the time of day, which `clock.told` answers. */
+/** Request for the time of day. The response is `clock.told`. */
 export type AskHour = { type: 'clock.ask' };
-/** Asks the lamp driver to show timelines. Instants are on the node's clock. */
+/** Request to the lamp driver to show timelines. Timestamps refer to the node's clock. */
 export type Show = {
   type: 'lamps.show';
-  /** Returned in `lamps.accepted`. */
+  /** Echoed in `lamps.accepted`. */
   ticket?: number;
   /**
-   * How exactly the driver's clock has to be known. If it is known less exactly, the sequence is
-   * not sent, and the node gets `lamps.ready` with the present bound.
+   * Maximum permitted error of the estimate of the driver's clock. If the error is larger, the
+   * sequence is not sent, and `lamps.ready` is emitted with the current bound.
    */
   boundMs?: number;
   notAfterMs: number;
   timelines: Record<string, { lamp: Static<typeof lampSchema>; untilMs: number }[]>;
   /**
-   * Instead of timelines: end every green, then flash or turn dark until this instant or the next
-   * sequence, because people ordered it.
+   * Operator override that replaces the timelines: ends every green, then shows flashing or dark
+   * lamps until `untilMs` or the next sequence.
    */
   flash?: Flash;
 };
 export interface Flash {
-  /** `red`: flashing red, until the other cabinets of a shared intersection are ready. */
+  /**
+   * `red` means flashing red, shown until the other cabinets of a shared intersection are ready.
+   */
   lamps: 'amber' | 'dark' | 'red';
   untilMs: number;
 }
-/** Asks the replica to have `command` appended to the log. The answer is `replica.answered`. */
+/** Request to the replica to append `command` to the log. The response is `replica.answered`. */
 export type Ask = { type: 'replica.request'; owner: string; ticket: number; command: Command };
-/** Asks to read the committed state without a log entry. The answer is `lease.answered`. */
+/**
+ * Request to read the committed state without appending a log entry. The response is
+ * `lease.answered`.
+ */
 export type AskRead = { type: 'lease.ask'; owner: string; ticket: number };
-/** Asks the lamp driver's client to leave the lamps cleanly. */
+/** Request to the lamp driver client to disconnect gracefully. */
 export type LeaveLamps = { type: 'lamps.leave' };
 export type Request = Send | Write | Reset | Wake | AskHour | Show | Ask | AskRead | LeaveLamps;
 
@@ -923,16 +1018,19 @@ const requests: Record<Request['type'], true> = {
   'replica.request': true,
   'lease.ask': true,
 };
-/** Whether an event of the bus asks for something. All others are messages or facts. */
+/** Returns true if the event type is a request, and false for messages and local events. */
 export const isRequest = (type: string): boolean => Object.hasOwn(requests, type);
 
-/** Every event on a node's bus. */
+/**
+ * Any event on a node's event bus: a received message, a local event or a request. `at` is its time
+ * on the node's monotonic clock, in milliseconds.
+ */
 export type BusEvent = Heard | Stamped<Fact> | Stamped<Request>;
-/** The events named by `Type`. */
+/** The members of the event union `E` that have the given type. */
 export type Only<E extends { type: string }, Type extends E['type']> = Extract<E, { type: Type }>;
-/** A received message of this type. */
+/** A received message of the given type. */
 export type HeardAs<K extends MessageType> = Heard<Only<Message, K>>;
-/** A fact of this type, stamped. */
+/** A timestamped local event of the given type. */
 export type FactAs<K extends FactType> = Stamped<Only<Fact, K>>;
-/** Everything that a machine may emit. */
+/** Any event that a machine may emit: a local event or a request. */
 export type Emitted = Fact | Request;

@@ -1,41 +1,47 @@
 /**
- * Creates the names of groups, `GENERATION.FOUNDERS.NODE.TAIL`, and ranks groups by them. A name
- * contains how often the district was recovered, how many nodes founded the group and whose ballot
- * it was; the tail makes it unique. The rank depends on the name alone, so all nodes agree on it.
- * Names never change, so two groups never yield to each other.
+ * Creates and ranks cluster names of the form `GENERATION.FOUNDERS.NODE.SUFFIX`. A name encodes how
+ * often the district has been recovered, how many nodes bootstrapped the cluster, and which node
+ * started the ballot; the suffix makes it unique. The rank depends only on the name, so all nodes
+ * agree on it. Names never change, so two clusters never merge into each other at the same time.
  */
 
 import { digestOf } from '../digest.ts';
 import type { Voter } from './log-commands.ts';
 
-/** The most characters of a node's id in a name, because the name is in every datagram. */
+/**
+ * Maximum length of the node id in a cluster name. The limit is low because every datagram contains
+ * the name.
+ */
 const NODE_CHARS = 24;
 const TAIL_CHARS = 8;
 
 export interface Origin extends Voter {
-  /** 1 for a new district; each recovery adds one. */
+  /** 1 for a new district, incremented by each recovery. */
   readonly generation: number;
-  /** The number of nodes that founded the group. */
+  /** Number of nodes that bootstrapped the cluster. */
   readonly founders: number;
-  /** The round of the ballot, or the number of the recovery, that the group comes from. */
+  /** The ballot round or recovery number that created the cluster. */
   readonly round: number;
 }
 
-/** The name of a group. Two ballots of one store have different rounds and so different names. */
+/**
+ * Creates a cluster name. Two ballots of the same store have different rounds, and therefore
+ * different names.
+ */
 export const groupName = ({ generation, founders, node, store, round }: Origin): string => {
   const tail = digestOf({ node, store, round }).slice(0, TAIL_CHARS);
   return `${generation}.${founders}.${node.slice(0, NODE_CHARS)}.${tail}`;
 };
 
-/** The parts of a name that determine the rank. Any other text ranks last. */
+/** Parses the parts of a cluster name that determine its rank. A malformed name ranks lowest. */
 export const rankOf = (group: string): { generation: number; founders: number } => {
   const [, generation = '0', founders = '0'] = /^(\d{1,9})\.(\d{1,9})\./.exec(group) ?? [];
   return { generation: Number(generation), founders: Number(founders) };
 };
 
 /**
- * Whether `group` ranks above `other`: by the later generation, then by more founders, then by the
- * lesser name.
+ * Returns true if cluster `group` ranks above `other`. The higher generation wins, then the higher
+ * number of founders, then the lexicographically smaller name.
  */
 export const isAbove = (group: string, other: string): boolean => {
   const [a, b] = [rankOf(group), rankOf(other)];

@@ -1,57 +1,60 @@
 /**
  * Incarnation numbers. Each start of a node is a new incarnation with a higher number, so that
- * others can tell late messages of an earlier run. A store counts them. The time of day in
- * milliseconds is the lower limit, so a node without a store usually gets a higher number too.
+ * peers can recognise late messages from an earlier run. The store persists the last number. The
+ * wall-clock time in milliseconds is a lower bound, so a node without a store usually gets a higher
+ * number too.
  *
- * Where the disk was lost and the clock was set back, the number is too low. Others then know a
- * later incarnation and reject this one: the lamp driver, the peers and the log. The node restarts
- * above the number that they report. The functions here bound how far others can push it.
+ * If the disk was lost and the clock was set back, the number is too low. The lamp driver, the
+ * peers and the log then know a newer incarnation and reject this one, and the node restarts above
+ * the number that they report. The functions here limit how far such reports can raise the number.
  *
- * Rejected: raising the number by one for each rejection, because a board whose clock starts in
- * 1970 would need years; relying on NTP to set the clock before the node starts; and random names,
- * because they have no order, which fencing needs.
+ * Rejected alternatives: incrementing the number at each rejection, because a board whose clock
+ * starts in 1970 would need years; relying on NTP to set the clock before the node starts; and
+ * random ids, because fencing requires an order.
  */
 
 /**
- * How far a reported incarnation may be ahead of the node's own, in milliseconds. No clock with
- * 32-bit seconds is wrong by more (2^42 ms are 139 years). So a board whose clock starts in 1970
- * recovers, and an attacker who reports the greatest possible number cannot use up all numbers.
+ * Maximum amount by which a reported incarnation may exceed the node's own, in milliseconds. No
+ * clock with 32-bit seconds can be wrong by more (2^42 ms is 139 years). A board whose clock starts
+ * in 1970 can therefore recover, while an attacker who reports the highest possible number cannot
+ * exhaust the range.
  */
 export const INCARNATION_STEP_MAX = 2 ** 42;
 /**
- * How often a process restarts above a reported incarnation. The lamp driver, a peer and the log
- * can each cause one restart. More reports come from another node with the same id.
+ * Maximum number of restarts per process to exceed a reported incarnation. The lamp driver, a peer
+ * and the log can each cause one restart. Further reports indicate another node with the same id.
  */
 export const INCARNATION_BUMPS_MAX = 3;
 
 /**
- * Above a reported incarnation, a random one of this many numbers is chosen. If the node crashes
- * before others learn of the new number and gets the same report again, it hardly ever takes the
- * same number twice.
+ * Size of the range above a reported incarnation from which the next one is sampled. A node that
+ * crashes before its peers learn the new number, and then receives the same report again, is
+ * therefore very unlikely to reuse the number.
  */
 export const INCARNATION_DRAW = 2 ** 20;
 /**
- * Where the clock is behind the stored incarnation, the next one is chosen at random from this many.
- * Otherwise a node and the copy of its disk, started together, would take the same number, and
- * neither would notice the other.
+ * Size of the range from which the next incarnation is sampled if the clock is behind the stored
+ * incarnation. Without this jitter, a node and a clone of its disk that start together would choose
+ * the same number, and neither would detect the other.
  */
 const COPIES_DRAW = 2 ** 10;
 
-/** What determines the next incarnation. */
+/** Inputs for computing the next incarnation. */
 export interface Origin {
   /** The last incarnation in the store. */
   readonly stored?: number | undefined;
-  /** The host's time of day, in milliseconds since 1970. */
+  /** The host's wall-clock time, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
-  /** A reported incarnation that the next one has to exceed. */
+  /** A reported incarnation that the next incarnation must exceed. */
   readonly known?: number | undefined;
-  /** A random number, at least 0 and less than 1. */
+  /** A random number in the range [0, 1). */
   readonly draw: number;
 }
 
 /**
- * The next incarnation: above the stored and the reported one. The clock raises it only within the
- * range that others would believe of a node that has lost everything.
+ * Computes the next incarnation, which exceeds both the stored and the reported one. The clock's
+ * contribution is capped at `INCARNATION_STEP_MAX`, so that a node that loses its disk and clock
+ * can still accept a report of this number.
  */
 export const nextIncarnation = ({ stored = -1, wallMs, known, draw }: Origin): number => {
   const suggested = Math.min(INCARNATION_STEP_MAX, Math.max(0, Math.floor(wallMs)));
@@ -66,6 +69,6 @@ export interface LastSequence {
   readonly counter: number;
 }
 
-/** Whether `a` is later than `b`, for two sequences of the same node. */
+/** Returns true if `a` is newer than `b`. Both sequences must come from the same node. */
 export const isLater = (a: LastSequence, b: LastSequence): boolean =>
   a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.counter > b.counter);

@@ -1,6 +1,6 @@
 /**
- * The commands of the replicated log, and the state that results from them. A voter is a node *and*
- * its store, so a node that lost its disk is no longer the same voter.
+ * The commands of the replicated log and the state that they produce. A voter is identified by its
+ * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { planSchema } from '../district/plan.ts';
@@ -25,7 +25,7 @@ export const MEMBERS_MAX = 1000;
 export const nameSchema = Type.String({
   minLength: 1,
   maxLength: 64,
-  // Names are used as keys of objects, and this one would set a prototype.
+  // Names are used as object keys, and `__proto__` would set the prototype.
   pattern: '^(?!__proto__$)',
 });
 
@@ -35,14 +35,14 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
 export const voterSchema = Type.Object(
   { node: nameSchema, store: nameSchema },
-  { title: 'Voter', description: 'A node and the store with its votes and its log.' },
+  { title: 'Voter', description: 'A node and the store that holds its votes and its log.' },
 );
 export type Voter = Static<typeof voterSchema>;
 
-/** The most preemptions at one time. Beyond this number the oldest ends. */
+/** Maximum number of concurrent preemptions. Beyond this limit, the oldest preemption ends. */
 export const PREEMPTIONS_MAX = 64;
 
-/** The longest duration of something that might never be ended otherwise, in seconds. */
+/** Duration of a call, in seconds. It is bounded because the call might never be cleared. */
 const briefly = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
 
 const preemptionFields = {
@@ -54,21 +54,21 @@ const preemptionFields = {
       minimum: 0,
       maximum: 600,
       description:
-        'Delay before the preemption begins. Each node measures it with its own clock from the time at which it learns of the call. In seconds.',
+        'Delay before the preemption begins, in seconds. Each node measures it on its own clock from the time at which it learns of the call.',
     }),
   ),
   forS: briefly,
   isLocal: Type.Optional(
     Type.Boolean({
       description:
-        'Whether an input of a cabinet made the call. Such calls have priority over all others.',
+        'True if the call came from a cabinet input. Such calls take priority over all others.',
     }),
   ),
 };
 export const preemptionSchema = Type.Object(preemptionFields, {
   title: 'Preemption',
   description:
-    'A call for green. The signal group keeps its green until the call is cleared or `forS` seconds are over.',
+    'A call for green. The signal group stays green until the call is cleared or `forS` seconds have elapsed.',
 });
 export type Preemption = Static<typeof preemptionSchema>;
 
@@ -78,8 +78,8 @@ export const commandTable = {
    */
   'term.open': Type.Object({ leader: nameSchema }),
   /**
-   * Admits a node with the description of its intersection. Later descriptions have to agree with
-   * it.
+   * Admits a node with the description of its intersection. Later descriptions of that intersection
+   * must match it.
    */
   'district.admit': Type.Object({
     node: nameSchema,
@@ -87,28 +87,28 @@ export const commandTable = {
     intersection: Type.Optional(intersectionSchema),
     links: Type.Array(linkSchema, { maxItems: 64 }),
   }),
-  /** Removes a node that said goodbye, with its intersection. */
+  /** Removes a node that has left gracefully, together with its intersection. */
   'district.dismiss': Type.Object({ node: nameSchema }),
-  /** The new voters. They differ by one from the voters before. */
+  /** Sets the voters. The new set differs from the previous one by one voter. */
   'voters.change': Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
-  /** Adopts a plan for the intersections that it names. */
+  /** Adopts a plan for the intersections that the plan lists. */
   'plan.adopt': Type.Object({ plan: planSchema }),
   /**
-   * Opens the timescale of a new leader. `to`: the largest difference from an earlier timescale, if
-   * it is known.
+   * Opens the timescale of a new leader. `to` gives the maximum difference from an earlier
+   * timescale, if known.
    */
   'timescale.open': Type.Object({
     ...timescaleFields,
     to: Type.Optional(Type.Object({ term: count, boundMs: Type.Number({ minimum: 0 }) })),
   }),
   /**
-   * Registers the present incarnation of a node of a shared intersection. Releases count for this
-   * incarnation alone.
+   * Registers the current incarnation of a node at a shared intersection. Only this incarnation may
+   * release rights of way.
    */
   'right.enter': Type.Object({ node: nameSchema, incarnation: count }),
   /**
-   * Grants rights of way at a shared intersection, on the newest timescale (`term`). `present`:
-   * which of its nodes were in this group, and the latest time at which that is known.
+   * Grants rights of way at a shared intersection, on the newest timescale (`term`). `present`
+   * gives the latest time at which each node of the intersection was known to be in this cluster.
    */
   'right.grant': Type.Object({
     intersection: idSchema,
@@ -121,8 +121,8 @@ export const commandTable = {
     grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
   }),
   /**
-   * At a shared intersection nobody has a steady signal in this interval: all cabinets may flash
-   * amber or be dark, as ordered.
+   * Reserves an interval without steady signals at a shared intersection, in which all cabinets may
+   * flash amber or go dark for an operator override.
    */
   'right.rest': Type.Object({
     intersection: idSchema,
@@ -134,7 +134,10 @@ export const commandTable = {
     fromMs: Type.Number(),
     untilMs: Type.Number(),
   }),
-  /** The holder gives up the part of a right of way after `untilMs`. */
+  /**
+   * Releases the part of a right of way after `untilMs`. Proposed by the node that holds the right
+   * of way.
+   */
   'right.release': Type.Object({
     intersection: idSchema,
     node: nameSchema,
@@ -145,22 +148,22 @@ export const commandTable = {
     untilMs: Type.Number(),
   }),
   /**
-   * Preemption: a group gets green, whatever the plan says. A call with a known id replaces the
-   * earlier one.
+   * Starts a preemption: a signal group receives green regardless of the plan. A call with an
+   * existing id replaces the earlier call.
    *
-   * The call names delays, not instants of the group's time, and each node measures them with its
-   * own clock. A node that is cut off or has just started does not know the group's time, and that
-   * time jumps when all nodes that knew it are gone. The price: a node that restarts during a call
-   * measures it from the beginning again, and a snapshot may bring back a call that its node has
-   * seen end; that node clears it again.
+   * The call specifies delays instead of cluster timestamps, and each node measures them on its own
+   * clock. A node that is partitioned or has just started does not know the cluster time, and the
+   * cluster time jumps if all nodes that knew it have failed. This has two costs: a node that
+   * restarts during a call measures it from the beginning again, and a snapshot may restore a call
+   * that has already ended at its node, which then clears it again.
    */
   'preempt.call': Type.Object(preemptionFields),
   /** Ends a preemption. */
   'preempt.clear': Type.Object({ id: nameSchema }),
   /**
-   * Transit signal priority: a group gets its green earlier or longer, once, within the limits of
-   * the plan. It leaves nothing in the state, because it is over before anybody could read it
-   * there.
+   * Transit signal priority: a signal group receives one early or extended green, within the limits
+   * of the plan. The call is not stored in the replicated state, because it would expire before it
+   * could be read.
    */
   'priority.call': Type.Object({
     id: nameSchema,
@@ -168,46 +171,62 @@ export const commandTable = {
     group: idSchema,
     forS: briefly,
   }),
-  /** An order of people, until its end or the next one. It replaces those that it contradicts. */
+  /**
+   * Sets an operator override, which lasts until it expires or is superseded. It replaces any
+   * conflicting overrides.
+   */
   'order.give': Type.Object(orderFields),
-  /** Ends orders at an intersection: all, those of a kind, or one. */
+  /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
   'order.end': Type.Object(orderEndFields),
   /**
-   * At a shared intersection: the lamp driver of this node has left the signals, because flashing or
-   * dark lamps are ordered.
+   * Confirms that this node's lamp driver at a shared intersection has stopped showing steady
+   * signals, in preparation for a flashing or dark override.
    */
   'order.ready': Type.Object({ intersection: idSchema, node: nameSchema, incarnation: count }),
-  /** A timetable for the plans of district files. Without `timetable` their own hours count again. */
+  /**
+   * Sets a timetable for the plans in the district file. If `timetable` is omitted, the plans
+   * revert to their configured hours.
+   */
   'timetable.set': Type.Object({ timetable: Type.Optional(timetableSchema) }),
-  /** Step one of a contract change: `from` is in force, `to` comes next. All nodes accept both. */
+  /**
+   * First step of a cluster configuration change: `from` is in effect and `to` is pending. All
+   * nodes accept both.
+   */
   'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema }),
   /**
-   * A node has applied step one and has it on disk. `next` is the digest of the next contract.
+   * Confirms that a node has applied and persisted the first step. `next` is the digest of the
+   * pending configuration.
    *
-   * This is a log entry and not a field of the heartbeat: in a large view the leader does not get a
-   * heartbeat of every node, and the next leader has to know what the last one knew. It costs one
-   * entry for each member, as an admission does.
+   * The confirmation is a log entry instead of a heartbeat field for two reasons: in a large view
+   * the leader does not receive a heartbeat from every node, and a new leader must know which nodes
+   * have confirmed. The cost is one entry per member, the same as for admission.
    */
   'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
-  /** Step two: the new timing is in force from here on. `absent`: members that are not ready. */
+  /**
+   * Second step of a cluster configuration change: the new timing takes effect at this entry.
+   * `absent` lists the members that have not confirmed.
+   */
   'contract.switch': Type.Object({
     next: digest,
     absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
   }),
-  /** Cancels a change between its two steps. */
+  /** Cancels a cluster configuration change between its two steps. */
   'contract.withdraw': Type.Object({ next: digest }),
 } as const;
 
 type CommandTable = typeof commandTable;
-/** A command of the replicated log. */
+/**
+ * A command in the replicated log, discriminated by `kind`. `docs/protocol.md` describes each
+ * command.
+ */
 export type Command = {
   [K in keyof CommandTable]: { kind: K } & Static<CommandTable[K]>;
 }[keyof CommandTable];
 
 /**
- * Whether this command is reserved for operators, where operators have a key of their own. Nodes
- * themselves may call for green because of an input of their cabinet, and end calls that were
- * served.
+ * Returns true if the command requires an operator signature when an operator key is configured.
+ * Nodes themselves may start preemptions for their cabinet inputs, and may end calls that have been
+ * served and overrides that have expired.
  */
 export const isOperators = (command: Command): boolean =>
   command.kind === 'plan.adopt' ||
@@ -219,7 +238,7 @@ export const isOperators = (command: Command): boolean =>
   command.kind === 'contract.withdraw' ||
   (command.kind === 'preempt.call' && command.isLocal !== true);
 
-/** The JSON Schema of all commands. `kind` tells them apart. */
+/** The JSON Schema of all commands, discriminated by `kind`. */
 export const commandSchema = Type.Union(
   Object.entries(commandTable).map(([kind, schema]) =>
     Type.Object({ kind: Type.Literal(kind), ...schema.properties }),
@@ -254,18 +273,22 @@ export const stateSchema = Type.Object(
     preemptions: Type.Optional(
       Type.Array(preemptionSchema, {
         maxItems: PREEMPTIONS_MAX,
-        description: 'In the order of the calls. The first one is served first.',
+        description: 'Active preemptions in the order of their calls. The first is served first.',
       }),
     ),
     timetable: Type.Optional(timetableSchema),
     orders: Type.Optional(
       Type.Array(orderSchema, {
         maxItems: MEMBERS_MAX * ORDERS_MAX,
-        description: 'What people ordered, the latest last.',
+        description: 'Operator overrides, oldest first.',
       }),
     ),
   },
   { title: 'Replicated state' },
 );
-/** The replicated state. Arrays are sorted by node, term or intersection. */
+/**
+ * The replicated state that results from applying the committed log: voters, members, plan, cluster
+ * configuration, rights of way, preemptions and operator overrides. Arrays are sorted by node, term
+ * or intersection.
+ */
 export type State = Static<typeof stateSchema>;

@@ -1,16 +1,22 @@
 /**
- * What an operator's key of its own may order, such as that of a gateway to a control room. A node
- * that gets a command signed by such a key refuses whatever is not listed.
+ * Permissions of a restricted operator key, such as the key of a gateway to a control room. A node
+ * rejects any command signed with such a key unless the key's limits allow it.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 import type { Command } from './log-commands.ts';
 
-/** What a key can be limited to. Timing contracts and latches always take the operators' own key. */
+/**
+ * Commands that a restricted key can be allowed to issue. Changing the cluster configuration and
+ * clearing a latch always require the main operator key.
+ */
 export const LIMITED_COMMANDS = ['order', 'plan', 'preempt', 'priority', 'acknowledge'] as const;
 export type LimitedCommand = (typeof LIMITED_COMMANDS)[number];
 
-/** More intersections than these would make every message of the key long. */
+/**
+ * Maximum number of intersections in a key's limits. The list is included in every message that the
+ * key signs.
+ */
 export const LIMITED_INTERSECTIONS_MAX = 64;
 
 export const operatorLimitsSchema = Type.Object(
@@ -29,19 +35,24 @@ interface Demand {
   readonly intersections: readonly string[];
 }
 
-/** Why a key with these limits may not give the command, or undefined if it may. */
+/**
+ * Returns the reason why a key with these limits may not issue the command, or undefined if it may.
+ */
 export const limitAgainst = (limits: OperatorLimits, command: Command): string | undefined => {
   const demand = demandOf(command);
   if (!demand || !limits.commands.includes(demand.command)) {
-    return `${command.kind} is not among what this key may order (${limits.commands.join(', ')})`;
+    return `this key may not issue ${command.kind} (allowed: ${limits.commands.join(', ')})`;
   }
   const { intersections } = limits;
   const other = intersections && demand.intersections.find((id) => !intersections.includes(id));
   if (other === undefined) return undefined;
-  return `this key may order nothing at ${other}, only at ${intersections?.join(', ')}`;
+  return `this key may not issue commands for ${other}, only for ${intersections?.join(', ')}`;
 };
 
-/** The same for acknowledging an alarm, which belongs to no intersection alone. */
+/**
+ * Returns the reason why a key with these limits may not acknowledge alarms, or undefined if it
+ * may. This permission is not restricted by intersection.
+ */
 export const limitAgainstAcknowledging = ({ commands }: OperatorLimits): string | undefined =>
   commands.includes('acknowledge') ? undefined : 'this key may not acknowledge alarms';
 
@@ -56,7 +67,7 @@ const demandOf = (command: Command): Demand | undefined => {
       return { command: 'priority', intersections: [command.intersection] };
     case 'plan.adopt':
       return { command: 'plan', intersections: command.plan.intersections.map(({ id }) => id) };
-    // It is for all intersections, so a key for some of them may not.
+    // A timetable affects all intersections, so a key that is restricted to some may not set it.
     case 'timetable.set':
       return { command: 'plan', intersections: ['the whole district'] };
     default:

@@ -1,7 +1,7 @@
-/** Orders as people read them: in `greenwave order`, `greenwave status` and the page. */
+/** Formats operator overrides for `greenwave order`, `greenwave status` and the web UI. */
 import type { Order } from './orders.ts';
 
-/** What an intersection does by order, such as `yellow flash` or `sensor e1 occupied`. */
+/** Formats an operator override, such as `yellow flash` or `sensor e1 occupied`. */
 export const orderText = ({
   order,
   of = '',
@@ -20,14 +20,14 @@ export const orderText = ({
     case 'sensor':
       return `sensor ${of} ${on ? 'occupied' : 'empty'}`;
     case 'sensitivity':
-      return `sensitivity ${value} of ${of}`;
+      return `sensitivity of ${of} set to ${value}`;
     case 'input':
     case 'output':
       return `${order} ${of} ${on ? 'on' : 'off'}`;
   }
 };
 
-/** What an `order.end` ends. */
+/** Describes the overrides that an `order.end` command ends. */
 export const endedText = ({ order, of }: { order?: Order['order']; of?: string }): string => {
   if (order === undefined) return 'everything';
   if (order === 'flash' || order === 'fixed') return orderText({ order });

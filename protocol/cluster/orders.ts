@@ -1,20 +1,20 @@
 /**
- * Orders: what people have told an intersection to do until further notice, such as flashing while
- * somebody works in the junction. They stand in the replicated state, so that they outlast whoever
- * gave them, every leader and a power cut.
+ * Operator overrides (orders), which apply to an intersection until further notice, such as
+ * flashing during roadworks. They are part of the replicated state, so they survive the end of the
+ * operator's session, leader changes and power cuts.
  *
- * An order ends at an instant in time of day, and not after a duration: a node that starts again
- * could not know how much of a duration is left.
+ * An override expires at a wall-clock time instead of after a duration, because a restarted node
+ * could not know how much of a duration remains.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
-/** More orders than this at one intersection are refused. */
+/** Maximum number of operator overrides per intersection. Further overrides are rejected. */
 export const ORDERS_MAX = 300;
 
 /**
- * What can be ordered. `flash`, `dark` and `stage` replace each other; of the forced things each has
- * an order of its own.
+ * Kinds of operator override. `flash`, `dark` and `stage` replace each other. Each forced sensor,
+ * input or output has its own override.
  */
 export const ORDER_KINDS = [
   'flash',
@@ -30,29 +30,30 @@ export type OrderKind = (typeof ORDER_KINDS)[number];
 
 const kindSchema = Type.Enum(ORDER_KINDS, {
   description:
-    '`flash`: yellow flash. `dark`: lamps off. `stage`: this stage until the next order (manual control). `fixed`: fixed-time control. `sensor`, `input`, `output`: forced on or off. `sensitivity`: of a loop, for the program that reads its amplifier.',
+    '`flash`: yellow flash. `dark`: lamps off. `stage`: hold one stage until the next override (manual control). `fixed`: fixed-time control. `sensor`, `input`, `output`: force on or off. `sensitivity`: set the sensitivity of a loop, for the program that reads its amplifier.',
 });
 
 const ofSchema = Type.String({
   minLength: 1,
   maxLength: 210,
-  description: 'The stage, the sensor or the output. For an input `preempt:GROUP` or `call:GROUP`.',
+  description:
+    'Target of the override: a stage, a sensor or an output. For an input, `preempt:GROUP` or `call:GROUP`.',
 });
 
 export const orderFields = {
   intersection: idSchema,
   order: kindSchema,
   of: Type.Optional(ofSchema),
-  on: Type.Optional(Type.Boolean({ description: 'To what it is forced.' })),
+  on: Type.Optional(Type.Boolean({ description: 'Forced state of the sensor, input or output.' })),
   value: Type.Optional(
-    Type.Integer({ minimum: 0, maximum: 1000, description: 'How sensitive the loop is to be.' }),
+    Type.Integer({ minimum: 0, maximum: 1000, description: 'Sensitivity of the loop.' }),
   ),
   untilMs: Type.Optional(
     Type.Number({
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
       description:
-        'When it ends, in milliseconds since the Unix epoch. Without it, another order ends it.',
+        'Expiry time, in milliseconds since the Unix epoch. If absent, the override lasts until it is ended or replaced.',
     }),
   ),
 };
@@ -64,7 +65,7 @@ export const orderEndFields = {
   untilMs: Type.Optional(
     Type.Number({
       description:
-        'Only orders with this end. Nodes tidy up with it what is over, and no newer order.',
+        'Ends only the overrides with this expiry time. Nodes use it to remove expired overrides without affecting newer ones.',
     }),
   ),
 };
@@ -75,18 +76,20 @@ export const orderSchema = Type.Object(
     ready: Type.Optional(
       Type.Array(Type.Object({ node: idSchema, incarnation: Type.Integer({ minimum: 0 }) }), {
         description:
-          'The nodes of a shared intersection whose lamp driver has left the signals. Nobody flashes amber or is dark before all have.',
+          'Nodes of a shared intersection whose lamp driver has stopped showing steady signals. No cabinet flashes amber or goes dark until all nodes are listed.',
       }),
     ),
   },
   {
     title: 'Order',
-    description: 'What an intersection does by order until further notice.',
+    description: 'An operator override, which applies to an intersection until further notice.',
   },
 );
 export type Order = Static<typeof orderSchema>;
 
-/** Returns the aspect that an operator order imposes on all lamps of an intersection, if any. */
+/**
+ * Returns the lamp state that an operator override imposes on all lamps of an intersection, if any.
+ */
 export const orderedLamps = (
   orders: readonly Pick<Order, 'order'>[],
 ): 'amber' | 'dark' | undefined => {

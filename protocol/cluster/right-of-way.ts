@@ -1,39 +1,43 @@
 /**
- * Schemas for rights of way: the intervals in which groups of a shared intersection may be green,
- * and the clock that they refer to. They are part of the replicated state.
- * `machines/replicated-state/right-of-way.ts` contains the rules for granting them.
+ * Schemas for rights of way: the intervals in which the signal groups of a shared intersection may
+ * be green, and the timescales that these intervals refer to. Both are part of the replicated
+ * state. `machines/replicated-state/right-of-way.ts` contains the rules for granting them.
  */
 import { idSchema, STAGES_MAX } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-const instant = Type.Number({ description: 'Time on a timescale. In milliseconds.' });
-const span = Type.Number({ minimum: 0, description: 'In milliseconds.' });
+const instant = Type.Number({ description: 'Time on a timescale, in milliseconds.' });
+const span = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
 
 export const timescaleFields = {
   term: count,
-  /** The timescale's time when it was opened. */
+  /** Time on the timescale at which it was opened. */
   startMs: instant,
-  /** How exactly a node has to know this timescale. A node that knows it less exactly shows red. */
+  /**
+   * Maximum permitted error of a node's estimate of this timescale. A node with a larger error
+   * shows red.
+   */
   clockBoundMs: span,
   /**
-   * The longest reach of a right of way beyond the last time at which its holders were known to be
-   * in the group.
+   * Maximum time by which a right of way may extend beyond the last time at which its holders were
+   * known to be in the cluster.
    */
   horizonMs: span,
-  /** The largest drift of any clock, in parts per million. */
+  /** Maximum drift of any clock, in parts per million. */
   driftPpm: Type.Integer({ minimum: 0, maximum: 100_000 }),
 };
 
 export const timescaleSchema = Type.Object(
   {
     ...timescaleFields,
-    /** The largest difference from older timescales at the time of opening. */
+    /** Maximum difference from each older timescale at the time when this timescale was opened. */
     related: Type.Array(Type.Object({ term: count, boundMs: span })),
   },
   {
     title: 'Timescale',
-    description: 'The clock of the leader of one term. Rights of way refer to it.',
+    description:
+      'The clock of the leader of one term. The times in rights of way refer to a timescale.',
   },
 );
 export type Timescale = Static<typeof timescaleSchema>;
@@ -44,11 +48,11 @@ export type Entered = Static<typeof enteredSchema>;
 
 export const grantSchema = Type.Object({
   group: idSchema,
-  /** A permissive green, which may overlap with the greens that it yields to. */
+  /** True for a permissive green, which may overlap the greens that it yields to. */
   permissive: Type.Boolean(),
   fromMs: instant,
   untilMs: instant,
-  /** The call that it was granted for. */
+  /** Id of the call for which the right of way was granted. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
 export type Grant = Static<typeof grantSchema>;
@@ -60,28 +64,37 @@ export type Grant = Static<typeof grantSchema>;
 export const intervalSchema = Type.Object({
   ...grantSchema.properties,
   /**
-   * The holder: the node that commanded the group when the interval was granted. Only this node may
-   * release it.
+   * The holder: the node that controlled the signal group when the interval was granted. Only this
+   * node may release the interval.
    */
   node: idSchema,
   term: count,
-  /** The holder has released the rest, so the interval is not extended any more. */
+  /**
+   * True if the holder has released the remainder of the interval, which is then no longer
+   * extended.
+   */
   released: Type.Boolean(),
-  /** Not for a green: all groups flash amber or are dark, because people ordered it. */
+  /**
+   * True if the interval is for an operator override instead of a green: all signal groups flash
+   * amber or are dark.
+   */
   byOrder: Type.Optional(Type.Boolean()),
 });
 export type Interval = Static<typeof intervalSchema>;
 
-/** The last granted stage. The present leader and the next one continue from it. */
+/**
+ * The most recently granted stage. The current leader and its successor continue scheduling from
+ * this stage.
+ */
 export const lastStageSchema = Type.Object({
   stage: idSchema,
   fromMs: instant,
-  /** When its green ends: as far as it is granted, and as planned. */
+  /** End of the stage's green as granted so far (`greenUntilMs`) and as planned (`plannedMs`). */
   greenUntilMs: instant,
   plannedMs: instant,
-  /** The plan that determined the planned end. */
+  /** Id of the plan that determined `plannedMs`. */
   plan: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
-  /** The preemption or transit priority call that it serves. */
+  /** Id of the preemption or transit priority call that the stage serves. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
 
@@ -93,7 +106,7 @@ export const rightOfWaySchema = Type.Object(
   },
   {
     title: 'Right of way',
-    description: 'The rights of way that are granted at one shared intersection.',
+    description: 'The rights of way granted at one shared intersection.',
   },
 );
 export type RightOfWay = Static<typeof rightOfWaySchema>;

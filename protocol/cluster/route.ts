@@ -1,6 +1,6 @@
 /**
- * Plans green for a vehicle on a route: when each intersection has to be called so that it is green
- * on arrival. The times follow from the lengths and speeds of the district's links.
+ * Schedules preemptions along a vehicle's route, so that each intersection is green when the
+ * vehicle arrives. Arrival times are computed from the lengths and speeds of the district's links.
  */
 
 import { digestOf } from '../digest.ts';
@@ -8,47 +8,48 @@ import { stageSecondsMin } from '../district/check-intersection.ts';
 import type { Intersection, Link } from '../district/district.ts';
 import type { Command } from './log-commands.ts';
 
-/** An intersection on the route, and the group that needs green there. */
+/** An intersection on the route, and the signal group that must be green there. */
 export interface Stop {
   readonly intersection: string;
   readonly group: string;
 }
 
-/** The call for one stop. */
+/** The preemption call for one stop on the route. */
 export interface Leg extends Stop {
   readonly id: string;
-  /** When the vehicle arrives, in seconds; null when a link is unknown. */
+  /** Arrival time of the vehicle, in seconds from now. Null if a link on the way is unknown. */
   readonly arrivalS: number | null;
   readonly afterS: number;
   readonly forS: number;
 }
 
-/** The streets that the route uses. */
+/** The road network on which routes are planned. */
 export interface Streets {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
 }
 
-/** The longest duration and the longest delay of a call, in seconds. */
+/** Maximum duration and maximum delay of a call, in seconds. */
 const CALL_S_MAX = 600;
 
 /**
- * The id of the call for a stop. There is one for each stop, so calling again restarts the call,
- * and anybody who knows the stop can clear it.
+ * Returns the id of the call for a stop. The id depends only on the stop, so a repeated call
+ * restarts the preemption, and any operator can clear it by specifying the stop.
  */
 export const callId = ({ intersection, group }: Stop): string => {
   const id = `${intersection}/${group}`;
   return id.length <= 64 ? id : digestOf([intersection, group]);
 };
 
-/** The log command for a call. */
+/** Creates the log command for the preemption call of one leg. */
 export const callOf = ({ arrivalS: _, ...call }: Leg): Command => ({
   kind: 'preempt.call',
   ...call,
 });
 
 /**
- * The calls for a route. Each one is made as long before the arrival as a change to green may take.
+ * Computes the calls for a route. Each call precedes the vehicle's arrival by the longest time that
+ * the intersection may need to change to green.
  */
 export const legsOf = (
   { intersections, links }: Streets,
@@ -77,8 +78,8 @@ export const legsOf = (
 };
 
 /**
- * The longest time until any group of the intersection can be green: twice the longest minimum
- * green with clearance of its stages.
+ * Returns the maximum time until any signal group of the intersection can be green, in seconds:
+ * twice the largest minimum duration (minimum green plus clearance) of its stages.
  */
 const changeS = (intersection: Intersection): number =>
   2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage)));

@@ -1,25 +1,29 @@
 /**
- * A timetable by order: which plan begins when, on the days of a week. It stands in the replicated
- * state, and takes the place of the hours that district files give to ordinary days. Holidays and
- * dates keep the hours of the file.
+ * An operator timetable, which specifies when each plan starts on each day of the week. It is part
+ * of the replicated state and replaces the plan hours that the district file defines for ordinary
+ * days. Holidays and specific dates keep the hours from the file.
  *
- * As in controllers, days share time tables, and a plan stays until the next switching, also over
- * midnight. Where no plan is named, the leader chooses.
+ * As in conventional controllers, several days can share a day table, and a plan remains in effect
+ * until the next switch, even past midnight. If a switch specifies no plan, the leader selects one.
  */
 import { type Static, Type } from '../schema.ts';
 
-/** The most switchings in one time table. */
+/** Maximum number of switches in one day table. */
 const SWITCHES_MAX = 100;
 const TABLE_MAX = 255;
 const table = { minimum: 0, maximum: TABLE_MAX };
 
 export const switchSchema = Type.Object({
-  minute: Type.Integer({ minimum: 0, maximum: 1439, description: 'After midnight.' }),
+  minute: Type.Integer({
+    minimum: 0,
+    maximum: 1439,
+    description: 'Time of the switch, in minutes after midnight.',
+  }),
   plan: Type.Optional(
     Type.String({
       minLength: 1,
       maxLength: 64,
-      description: 'A plan of the district file. Without it the leader chooses.',
+      description: 'Id of a plan in the district file. If absent, the leader selects a plan.',
     }),
   ),
 });
@@ -29,7 +33,8 @@ export const timetableFields = {
   week: Type.Array(Type.Integer(table), {
     minItems: 7,
     maxItems: 7,
-    description: 'The time table of each day from Monday on; 0: none.',
+    description:
+      'Number of the day table for each day of the week, starting on Monday; 0 for none.',
   }),
   tables: Type.Array(
     Type.Object({
@@ -42,6 +47,6 @@ export const timetableFields = {
 
 export const timetableSchema = Type.Object(timetableFields, {
   title: 'Timetable',
-  description: 'Which plan begins when, by order of people.',
+  description: 'An operator timetable that specifies when each plan starts.',
 });
 export type Timetable = Static<typeof timetableSchema>;

@@ -1,31 +1,34 @@
 /**
- * The contract during a change: what the log stores about it, and which changes a running district
- * allows. `timing.ts` defines the contract itself, and `machines/consensus/contract.ts` the two
- * steps of a change.
+ * Changes of the cluster configuration (`contract`): the state that the log stores about a change,
+ * and the changes that a running district allows. `timing.ts` defines the configuration itself, and
+ * `machines/consensus/contract.ts` implements the two steps of a change.
  *
- * A node reads the length of each wait from the contract when the wait begins, so most keys may
- * change at any time. These keys matter for safety:
- * - *Rights of way* (`RIGHT_KEYS`): each timescale keeps the values that it was opened with, so new
- * values count from the next leader's timescale on. They may only be lowered. A node that lost its
- * store waits for the rights of a group that it does not remember, and it takes the horizon from
- * its own file, which no command rewrites. So no right may reach farther than all files say.
- * - *The lease*: it may change in either direction, because a new leader waits for the longest
- * lease there ever was (`longest`).
- * - *Heartbeats*: nodes change over one after another, so the slower period has to fit the shorter
- * timeout.
+ * A node reads each timeout from the configuration when it starts the timer, so most keys may
+ * change at any time. The following keys affect safety:
  *
- * The address and the ports of discovery cannot change, because nodes would lose each other on the
- * way. To raise a value that may only be lowered: stop all nodes, change all files, and start all.
- * If the contract was ever changed by command, run `greenwave recover --by-file` on one store
- * before the start, or the stores would restore the earlier contract.
+ * - *Rights of way* (`RIGHT_OF_WAY_KEYS`): each timescale keeps the values with which it was
+ *   opened, so new values apply from the next leader's timescale. They may only be lowered. A node
+ *   that has lost its store waits until the rights of way from its forgotten cluster have expired,
+ *   and it takes the horizon from its own district file, which no command rewrites. No right of way
+ *   may therefore extend beyond the horizon in any node's file.
+ * - *The lease*: its duration may change in either direction, because a new leader waits for the
+ *   longest lease that was ever configured (`longest`).
+ * - *Heartbeats*: nodes switch one at a time, so the longer heartbeat interval must be compatible
+ *   with the shorter timeout.
+ *
+ * The discovery address and ports cannot change, because nodes would lose contact during the
+ * transition. To raise a value that may only be lowered, stop all nodes, change all district files,
+ * and restart the nodes. If the configuration has ever been changed by command, run `greenwave
+ * recover --by-file` on one store before the restart; otherwise the stores restore the earlier
+ * configuration.
  */
 import type { Problem } from '../assert.ts';
 import { checkTiming, type Timing, timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 
 /**
- * The number of earlier contracts that are still accepted, so that their nodes can join and learn
- * the present one.
+ * Number of earlier cluster configurations that are still accepted, so that nodes that have one can
+ * join and receive the current configuration.
  */
 export const FORMER_MAX = 4;
 
@@ -34,7 +37,7 @@ export const RIGHT_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonM
 
 const name = Type.String({ minLength: 1, maxLength: 64 });
 
-/** The longest lease that a new leader has to assume of earlier leaders. */
+/** The longest lease and largest clock drift that a new leader must assume for earlier leaders. */
 export const longestSchema = Type.Object({
   leaseMs: timingSchema.properties.leaseMs,
   clockDriftPpmMax: timingSchema.properties.clockDriftPpmMax,
@@ -44,14 +47,15 @@ export type Longest = Static<typeof longestSchema>;
 export const contractStateSchema = Type.Object(
   {
     /**
-     * Grows with every step of a change, so that a node that reads its log again does not go back.
+     * Increases with every step of a change, so that a node that replays its log does not revert to
+     * an older configuration.
      */
     version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
     timing: timingSchema,
-    /** Earlier contracts, the latest one last. */
+    /** Earlier configurations, oldest first. */
     former: Type.Array(timingSchema, { maxItems: FORMER_MAX }),
     longest: longestSchema,
-    /** A change between its two steps: the next timing, and the nodes that are ready for it. */
+    /** A change between its two steps: the pending timing, and the nodes that are ready for it. */
     next: Type.Optional(
       Type.Object({
         timing: timingSchema,
@@ -61,16 +65,16 @@ export const contractStateSchema = Type.Object(
   },
   {
     title: 'Contract',
-    description: 'The timing in force. Present since it was first changed by command.',
+    description: 'The timing in effect. Present only if the timing has been changed by command.',
   },
 );
 /**
- * The contract in the replicated state. It is absent until the contract is changed by command for
- * the first time.
+ * The cluster configuration in the replicated state. It is absent until the configuration is first
+ * changed by command.
  */
 export type ContractState = Static<typeof contractStateSchema>;
 
-/** The longer lease and the larger drift of the two. */
+/** Combines two lease bounds by taking the longer lease and the larger drift. */
 export const longer = (a: Longest, b: Longest): Longest => ({
   leaseMs: Math.max(a.leaseMs, b.leaseMs),
   clockDriftPpmMax: Math.max(a.clockDriftPpmMax, b.clockDriftPpmMax),
@@ -78,37 +82,41 @@ export const longer = (a: Longest, b: Longest): Longest => ({
 
 const keysOf = (timing: Timing) => Object.keys(timing).sort() as (keyof Timing)[];
 
-/** The keys that differ, as `beatMs 320 → 400`. */
+/** Lists the keys that differ, each formatted like `beatMs 320 → 400`. */
 export const changesBetween = (from: Timing, to: Timing): string[] =>
   keysOf(to)
     .filter((key) => from[key] !== to[key])
     .map((key) => `${key} ${from[key]} → ${to[key]}`);
 
-/** When the new value of a key takes effect. */
+/** Describes when the new value of a key takes effect. */
 export const takesEffect = (key: keyof Timing): string => {
   if ((RIGHT_KEYS as readonly string[]).includes(key)) {
-    return 'with the timescale of the next leader';
+    return 'takes effect with the timescale of the next leader';
   }
   return key === 'leaseMs'
-    ? 'with the next round of the voters; a new leader waits for the longest there ever was'
-    : 'at each node with the next wait that it begins';
+    ? 'takes effect with the next lease round; a new leader waits for the longest lease ever configured'
+    : 'takes effect on each node when it next starts the timer';
 };
 
-/** Why a running district may not change from one timing to the other. Empty when it may. */
+/**
+ * Returns the reasons why a running district may not change from one timing to the other. The
+ * result is empty if the change is allowed.
+ */
 export const changeProblems = (from: Timing, to: Timing): Problem[] => {
   const problems = checkTiming(to);
   const refuse = (key: keyof Timing, message: string) =>
     problems.push({ path: ['timing', key], message });
   if (changesBetween(from, to).length === 0) {
-    problems.push({ path: ['timing'], message: 'nothing differs from what is in force' });
+    problems.push({ path: ['timing'], message: 'is identical to the timing in effect' });
   }
   for (const key of RIGHT_KEYS) {
     if (to[key] <= from[key]) continue;
     refuse(
       key,
-      `cannot be raised from ${from[key]} to ${to[key]} while the district runs: a node that lost ` +
-        'its store waits for former rights of way by its own file. Stop all nodes, change all files, ' +
-        'start all (and if the contract was ever changed by command, recover one store --by-file before)',
+      `cannot be raised from ${from[key]} to ${to[key]} while the district is running, because a node ` +
+        'that has lost its store uses its own district file to wait for earlier rights of way. ' +
+        'Stop all nodes, change all files, then restart the nodes (if the configuration has ever ' +
+        'been changed by command, first run recover --by-file on one store)',
     );
   }
   const beatMs = Math.max(from.beatMs, to.beatMs);
@@ -117,11 +125,12 @@ export const changeProblems = (from: Timing, to: Timing): Problem[] => {
     if (beatMs * beats <= leastMs || from.beatMs === to.beatMs) return;
     refuse(
       'beatMs',
-      `${beats} of the slower beats (${beatMs} ms) must fit into the shorter ${key} (${leastMs} ms), ` +
-        'because nodes change one after another: take two changes, the longer patience first',
+      `${beats} times the longer heartbeat interval (${beatMs} ms) must not exceed the shorter ${key} ` +
+        `(${leastMs} ms), because nodes switch one at a time: change the values in two steps, ` +
+        'raising the timeout first',
     );
   };
-  // If both contracts have the same period, the check of the new one is enough.
+  // If the heartbeat interval is unchanged, validating the new timing is sufficient.
   mixed('heartbeatTimeoutMs', 4);
   mixed('leaderSilenceMs', 3);
   return problems;

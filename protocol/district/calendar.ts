@@ -1,26 +1,29 @@
 /**
- * The days on which plans have their hours: days of the week, holidays, and single dates.
+ * Determines the days on which a plan's hours apply: days of the week, holidays and specific dates.
  *
- * Of two plans that are due, the one that names its day more exactly is in force: a date before
- * holidays, these before a day of the week, and this before a plan for every day. So a timetable
- * needs no exceptions in its ordinary days. A holiday is no day of the week.
+ * If two plans are scheduled at the same time, the one with the more specific day takes precedence:
+ * a date, then a holiday, then a day of the week, then every day. The schedule for ordinary days
+ * therefore needs no exceptions. A holiday does not count as a day of the week.
  */
 import type { FiledPlan } from './plan.ts';
 
 export type Hours = NonNullable<FiledPlan['hours']>;
 
-/** From Sunday on. */
+/** Names of the days of the week, starting on Sunday. */
 export const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 export const HOLIDAY = 'holiday';
 const DAY_MINUTES = 24 * 60;
 
-/** The names of two days, as `hours` may have them. */
+/** The names under which today and yesterday can appear in `hours.days`. */
 export interface Days {
   readonly today: string[];
   readonly yesterday: string[];
 }
 
-/** How exactly a day is named: the greatest of all names, 0 without any. */
+/**
+ * Returns the specificity of a day name: 1 for a day of the week, 2 for `holiday` and 3 for a date.
+ * Hours without `days` have specificity 0.
+ */
 const exactness = (name: string): number => {
   if (WEEKDAYS.includes(name)) return 1;
   return name === HOLIDAY ? 2 : 3;
@@ -38,9 +41,9 @@ const minutesOf = (time: string): number => {
 };
 
 /**
- * The precedence of these hours if `minute` is within them, otherwise undefined: the more exactly
- * they name the day on which they began, the greater. Of two alike, those that began today come
- * before those of the night.
+ * Returns the precedence of these hours if they contain `minute`, otherwise undefined. The more
+ * specific the day on which the hours began, the higher the precedence. At equal specificity, hours
+ * that began today outrank those that continue from yesterday.
  */
 export const dueBy = (
   hours: Hours,
@@ -58,7 +61,7 @@ export const dueBy = (
   return exactness === undefined ? undefined : 2 * exactness;
 };
 
-/** Whether both may be due at one minute, without one naming the day more exactly. */
+/** Returns true if both time ranges can apply at the same minute with equally specific days. */
 export const clash = (a: Hours, b: Hours): boolean => {
   if (!a.days && !b.days) return haveCommonMinute(a, b);
   const { days = [] } = a;
@@ -71,8 +74,8 @@ export const clash = (a: Hours, b: Hours): boolean => {
 };
 
 /**
- * How many days `other` comes after `day`, from -1 to 1; undefined where they never stand side by
- * side or are named less exactly.
+ * Returns the number of days from `day` to `other`, from -1 to 1. Returns undefined if the days are
+ * further apart or differ in specificity.
  */
 const daysBetween = (day: string, other: string): number | undefined => {
   if (exactness(day) !== exactness(other)) return undefined;
@@ -83,7 +86,7 @@ const daysBetween = (day: string, other: string): number | undefined => {
   return day.endsWith(other) || other.endsWith(day) ? 0 : undefined;
 };
 
-/** Whether the hours have a minute in common if those of `b` begin so many days later. */
+/** Returns true if the time ranges overlap when `b` starts `daysLater` days after `a`. */
 const spansMeet = (a: Hours, b: Hours, daysLater: number): boolean => {
   const [ofA, ofB] = [spanOf(a, 0), spanOf(b, daysLater)];
   return ofA.from < ofB.to && ofB.from < ofA.to;
@@ -95,6 +98,6 @@ const spanOf = (hours: Hours, day: number): { from: number; to: number } => {
   return { from: begin, to: begin + (to < from ? to - from + DAY_MINUTES : to - from) };
 };
 
-/** Of hours that come every day. */
+/** Returns true if two daily time ranges overlap. */
 const haveCommonMinute = (a: Hours, b: Hours): boolean =>
   [-1, 0, 1].some((daysLater) => spansMeet(a, b, daysLater));

@@ -1,6 +1,6 @@
 /**
- * Checks the file of a whole city. It is written like that of a district, but may be longer, and no
- * node runs it: `greenwave split` cuts it into districts.
+ * Validates a city file. It has the format of a district file but may be larger. Nodes cannot run
+ * it directly: `greenwave split` divides it into districts.
  */
 import type { Problem } from '../assert.ts';
 import { extended, Type } from '../schema.ts';
@@ -31,7 +31,7 @@ const shape = schemaCheck(
   ),
 );
 
-/** Returns the file, or every problem of it. Never throws. */
+/** Validates a city file. Returns the file or all of its problems, and never throws. */
 export const checkCity = (
   value: unknown,
 ): { city: DistrictFile } | { problems: readonly Problem[] } => {

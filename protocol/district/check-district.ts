@@ -1,7 +1,7 @@
 /**
- * Checks a district file: first against its schema, then for everything that a schema cannot
- * express. It lists all problems at once with their places, so that an operator can correct the
- * file in one go.
+ * Validates a district file, first against its schema and then against the rules that a schema
+ * cannot express. All problems are reported together with their paths, so that an operator can
+ * correct the file in one pass.
  */
 import type { Problem } from '../assert.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
@@ -24,28 +24,39 @@ import { type District, withDefaults } from './whole-district.ts';
 
 const shape = schemaCheck(districtSchema);
 
-/** The remedy for a file that is too long for a district. */
+/** The command that is suggested if a file is too large for one district. */
 export const SPLIT = 'greenwave split CITY.json -o FOLDER';
 
-/** Returns the district, or every problem of the file. Never throws. */
+/**
+ * Validates the content of a district file and fills in its defaults. Never throws.
+ *
+ * @param value - The parsed JSON of a district file.
+ * @returns `{ district }` if the file is valid, otherwise `{ problems }` with all validation
+ * errors.
+ * @example
+ * ```ts
+ * const result = checkDistrict(JSON.parse(text));
+ * if ('problems' in result) console.error(result.problems);
+ * ```
+ */
 export const checkDistrict = (
   value: unknown,
 ): { district: District } | { problems: readonly Problem[] } => {
   const { intersections } = (value ?? {}) as { readonly intersections?: unknown };
   if (Array.isArray(intersections) && intersections.length > INTERSECTIONS_MAX) {
-    const message = `has ${intersections.length}, and a district at most ${INTERSECTIONS_MAX}; cut the city: ${SPLIT}`;
+    const message = `has ${intersections.length} entries, but a district may have at most ${INTERSECTIONS_MAX}; split the city: ${SPLIT}`;
     return { problems: [{ path: ['intersections'], message }] };
   }
   const problems = problemsIn(value, shape);
   return problems.length > 0 ? { problems } : { district: withDefaults(value as DistrictFile) };
 };
 
-/** Every problem of a file whose schema has at least the fields of a district’s. */
+/** Returns all problems of a file whose schema has at least the fields of a district file. */
 export const problemsIn = (value: unknown, form: SchemaCheck): readonly Problem[] => {
   const { problems, malformed } = form.isValid(value)
     ? { problems: [] as Problem[], malformed: [] as string[] }
     : shapeProblems(value, form);
-  // Values of the wrong type cannot be checked further; everything else is.
+  // Values of the wrong type are excluded from the semantic checks.
   const isSound = (...path: Path) =>
     !malformed.some((pointer) => {
       const place = `/${path.join('/')}`;
@@ -83,34 +94,42 @@ const reportPlans = (
     }
     if (!plan.hours) return;
     if (plan.hours.from === plan.hours.to) {
-      report(['plans', k, 'hours'], 'end when they begin; leave hours out for the whole day');
+      report(['plans', k, 'hours'], 'start and end are equal; omit hours to cover the whole day');
     }
     if (plan.hours.days?.includes(HOLIDAY) && holidays.length === 0) {
-      report(['plans', k, 'hours', 'days'], 'name holidays, but the file lists none as `holidays`');
+      report(['plans', k, 'hours', 'days'], 'includes holiday, but the file lists no `holidays`');
     }
     const other = plans.findIndex((one) => one.hours && plan.hours && clash(one.hours, plan.hours));
     if (other >= 0 && other < k) {
       const name = plans[other]?.id ?? '';
-      report(['plans', k, 'hours'], `overlap with those of ${name}; one plan at a time`);
+      report(
+        ['plans', k, 'hours'],
+        `overlap the hours of ${name}; only one plan can be in effect at a time`,
+      );
     }
     const planned = new Set(plan.intersections.map(({ id }) => id));
     const absent = intersections.flatMap(({ id }) => (planned.has(id) ? [] : [id]));
     if (absent.length > 0) {
       const names = absent.join(', ');
-      report(['plans', k, 'intersections'], `lacks ${names}; a plan with hours is for all`);
+      report(
+        ['plans', k, 'intersections'],
+        `lacks ${names}; a plan with hours must cover all intersections`,
+      );
     }
   });
 };
 
 const planShape = schemaCheck(planSchema);
 
-/** Returns the plan, or every problem of its schema. Never throws. */
+/**
+ * Validates a plan against its schema. Returns the plan or all schema violations, and never throws.
+ */
 export const readPlan = (value: unknown): { plan: Plan } | { problems: readonly Problem[] } =>
   planShape.isValid(value) ? { plan: value } : shapeProblems(value, planShape);
 
 const timingShape = schemaCheck(timingFileSchema);
 
-/** Returns the keys of a file with timing alone, or every problem of its schema. */
+/** Validates a timing file against its schema. Returns its timing keys or all schema violations. */
 export const readTiming = (
   value: unknown,
 ): { timing: Partial<Timing> } | { problems: readonly Problem[] } =>
@@ -128,7 +147,7 @@ const reportIntersections = (
   intersections.forEach((intersection, k) => {
     if (!sound[k]) return;
     if (seen.has(intersection.id))
-      report(['intersections', k, 'id'], `${intersection.id} is there twice`);
+      report(['intersections', k, 'id'], `duplicate id ${intersection.id}`);
     seen.add(intersection.id);
     for (const { path, message } of checkIntersection(intersection)) {
       report(['intersections', k, ...path], message);
@@ -146,7 +165,8 @@ const reportIntersections = (
 const reportLinks = ({ links = [], intersections }: DistrictFile, report: Report) => {
   const known = groupsIn(intersections);
   links.forEach((link, k) => {
-    // A neighbour's file may describe the other end, because a district may grow node by node.
+    // The other end may be described in a neighbour's file, because a district can grow one node at
+    // a time.
     if (!known.has(link.from) && !known.has(link.to)) {
       report(['links', k], `neither ${link.from} nor ${link.to} is an intersection`);
     }
@@ -160,9 +180,16 @@ const reportBorders = ({ name, borders = [], intersections }: DistrictFile, repo
     const { from, to, district } = border;
     if (known.has(from) === known.has(to)) {
       const wrong = known.has(from) ? 'both' : 'neither';
-      report(['borders', k], `one end must be here, but ${wrong} of ${from} and ${to} is`);
+      report(
+        ['borders', k],
+        `exactly one end must be in this district, but ${wrong} of ${from} and ${to} ${wrong === 'both' ? 'are' : 'is'}`,
+      );
     }
-    if (district === name) report(['borders', k, 'district'], 'is this one; name the other');
+    if (district === name)
+      report(
+        ['borders', k, 'district'],
+        'is the name of this district; specify the neighbouring district',
+      );
     reportEnds(border, known, (path, message) => report(['borders', k, ...path], message));
   });
 };
@@ -184,8 +211,8 @@ const reportEnds = (link: Link, known: KnownGroups, report: Report) => {
 };
 
 /**
- * Errors after which a value still has its type, so that it can be checked further. `maxItems` is
- * not among them, because the end of an oversized array may not have been validated.
+ * Schema keywords whose violation leaves the value's type intact, so that validation can continue.
+ * `maxItems` is excluded, because the end of an oversized array may not have been validated.
  */
 const MILD = new Set([
   'boolean',
@@ -200,20 +227,23 @@ const MILD = new Set([
   'minItems',
 ]);
 
-/** A file has no more errors of form than this that are worth to be told. */
+/** Maximum number of schema errors that are reported for one file. */
 const ERRORS_MAX = 1000;
 
-/** The schema's errors in plain words, and the places with values of the wrong type. */
+/**
+ * Returns the schema errors as readable problems, and the JSON pointers of all values with the
+ * wrong type.
+ */
 const shapeProblems = (value: unknown, checked: Pick<SchemaCheck, 'errors'> = shape) => {
   const problems: Problem[] = [];
   const malformed: string[] = [];
   const seen = new Set<string>();
   const errors = checked.errors(value, ERRORS_MAX);
-  // The check stops after so many errors: then nothing is known of the rest.
+  // Validation stops at the error limit, so the rest of the file must be treated as malformed.
   if (errors.length >= ERRORS_MAX) malformed.push('');
   for (const error of errors) {
     if (!MILD.has(error.keyword)) malformed.push(error.instancePath);
-    // The error of the object repeats the errors of its unknown keys.
+    // An `additionalProperties` error duplicates the errors of the individual unknown keys.
     if (error.keyword === 'additionalProperties') continue;
     const message = schemaErrorText(error);
     const text = `${error.instancePath} ${message}`;
@@ -223,7 +253,7 @@ const shapeProblems = (value: unknown, checked: Pick<SchemaCheck, 'errors'> = sh
   return { problems, malformed };
 };
 
-/** What an error of a schema says to people. */
+/** Formats a schema error for operators. */
 export const schemaErrorText = ({
   keyword,
   message,

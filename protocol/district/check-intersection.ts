@@ -1,6 +1,7 @@
 /**
- * Validates the rules for intersections and plans that a schema cannot express. The same rules apply
- * to district files (`check-district.ts`) and to what machines receive in messages.
+ * Validates the rules for intersections and plans that a schema cannot express. The same rules
+ * apply to district files (`check-district.ts`) and to descriptions and plans that machines receive
+ * in messages.
  */
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Stage } from './district.ts';
@@ -11,7 +12,10 @@ import { timetableProblems } from './timetable.ts';
 export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;
 
-/** The intersections of each list by their ids. The state of a district has the same list for long. */
+/**
+ * Cache of an id index for each list of intersections. The list in a district's state rarely
+ * changes.
+ */
 const indexes = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
 
 const byId = (intersections: readonly Intersection[]): ReadonlyMap<string, Intersection> => {
@@ -22,12 +26,20 @@ const byId = (intersections: readonly Intersection[]): ReadonlyMap<string, Inter
   return index;
 };
 
-/** Why these intersections cannot run the plan. Empty when they can. */
+/**
+ * Checks that intersections can run a plan: every planned intersection and stage exists, each split
+ * covers the minimum green, amber and red clearance, the splits add up to the cycle, and each
+ * offset is within the cycle.
+ *
+ * @param plan - The plan to check. It must already match the plan schema.
+ * @param intersections - The intersections of the district.
+ * @returns All problems, with paths relative to the plan. Empty if the plan is valid.
+ */
 export const checkPlan = (plan: Plan, intersections: readonly Intersection[]): Problem[] => {
   const problems: Problem[] = [];
   const known = byId(intersections);
   repeats(plan.intersections.map(({ id }) => id)).forEach((k) => {
-    problems.push({ path: ['intersections', k, 'id'], message: 'is planned twice' });
+    problems.push({ path: ['intersections', k, 'id'], message: 'appears twice in the plan' });
   });
   plan.intersections.forEach((planned, k) => {
     const report: Report = (path, message) =>
@@ -45,7 +57,7 @@ const checkPlanned = (
   report: Report,
 ): void => {
   repeats(planned.splits.map(({ stage }) => stage)).forEach((s) => {
-    report(['splits', s, 'stage'], 'is planned twice');
+    report(['splits', s, 'stage'], 'appears twice in the plan');
   });
   planned.splits.forEach(({ stage, splitS }, s) => {
     const found = intersection.stages.find(({ id }) => id === stage);
@@ -54,7 +66,7 @@ const checkPlanned = (
     if (splitS < least - 1e-6) {
       report(
         ['splits', s, 'splitS'],
-        `${splitS} s is less than minimum green, amber and red clearance need (${least} s)`,
+        `${splitS} s is less than the sum of minimum green, amber and red clearance (${least} s)`,
       );
     }
   });
@@ -72,12 +84,12 @@ interface Shortest {
   readonly seconds: number;
 }
 
-/** The last result for each stage, because every plan is checked against it. */
+/** Cache of the minimum duration of each stage, which every plan is checked against. */
 const shortest = new WeakMap<Stage, Shortest>();
 
 /**
- * The shortest duration of a stage, in seconds: the longest minimum green of its groups plus the
- * longest amber with red clearance.
+ * Returns the minimum duration of a stage, in seconds: the longest minimum green of its signal
+ * groups plus the longest sum of amber and red clearance.
  */
 export const stageSecondsMin = (intersection: Intersection, stage: Stage): number => {
   const known = shortest.get(stage);
@@ -99,17 +111,19 @@ const shortestOf = (intersection: Intersection, stage: Stage): number => {
 
 const key = (a: string, b: string) => `${a} ${b}`;
 
-/** The conflict table of an intersection. */
+/** Builds the conflict table of an intersection. */
 export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yields'>) => {
   const yields = new Set(intersection.yields.map(([a, b]) => key(a, b)));
   const conflicts = new Set(intersection.conflicts.flatMap(([a, b]) => [key(a, b), key(b, a)]));
   return {
-    /** Whether `a` and `b` may never be green together, not even with a permissive green. */
+    /** Returns true if `a` and `b` may never be green together, even with a permissive green. */
     forbids: (a: string, b: string) =>
       conflicts.has(key(a, b)) && !yields.has(key(a, b)) && !yields.has(key(b, a)),
-    /** Whether `a` may be green together with `b` while the green of `a` is permissive. */
+    /** Returns true if `a` may have a permissive green while `b` is green. */
     yields: (a: string, b: string) => yields.has(key(a, b)),
-    /** Whether two greens may overlap, given which of them are permissive. */
+    /**
+     * Returns true if the greens of `a` and `b` may overlap, given which of them are permissive.
+     */
     allows: (a: string, aPermissive: boolean, b: string, bPermissive: boolean) => {
       const aYields = yields.has(key(a, b));
       const bYields = yields.has(key(b, a));
@@ -119,7 +133,7 @@ export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yiel
   };
 };
 
-/** The places of names that stand there already. */
+/** Returns the indexes of all names that duplicate an earlier name. */
 export const repeats = (names: readonly string[]): number[] => {
   const places: number[] = [];
   names.forEach((name, k) => {
@@ -128,14 +142,20 @@ export const repeats = (names: readonly string[]): number[] => {
   return places;
 };
 
-/** Why an intersection cannot be run safely. Empty when it can. */
+/**
+ * Returns the reasons why an intersection cannot be run safely. The result is empty if the
+ * intersection is valid.
+ */
 export const checkIntersection = (intersection: Intersection): Problem[] => {
   const problems: Problem[] = [];
   const report: Report = (path, message) => problems.push({ path, message });
   const { groups, node, nodes, conflicts, yields, merges = [], stages } = intersection;
   const known = new Set(groups.map(({ id }) => id));
   if ((node === undefined) === (nodes === undefined)) {
-    report([], 'needs either node (one serves all groups) or nodes (one for each group)');
+    report(
+      [],
+      'must have either node (one node for all signal groups) or nodes (one node per signal group)',
+    );
   }
   for (const id of Object.keys(nodes ?? {})) {
     if (!known.has(id)) report(['nodes', id], `no group ${id}`);
@@ -144,28 +164,29 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
     for (const id of known) if (!Object.hasOwn(nodes, id)) report(['nodes'], `no node for ${id}`);
   }
   repeats(groups.map(({ id }) => id)).forEach((g) => {
-    report(['groups', g, 'id'], `${groups[g]?.id} is there twice`);
+    report(['groups', g, 'id'], `duplicate id ${groups[g]?.id}`);
   });
   groups.forEach(({ kind, minGreenS, maxGreenS, onCall, recall }, g) => {
-    if (recall && onCall) report(['groups', g, 'recall'], 'contradicts onCall: leave one out');
+    if (recall && onCall)
+      report(['groups', g, 'recall'], 'conflicts with onCall; remove one of them');
     if (recall === 'maximum' && kind === 'pedestrian') {
-      report(['groups', g, 'recall'], 'must be minimum for pedestrians: that is their recall');
+      report(['groups', g, 'recall'], 'must be minimum for a pedestrian group (pedestrian recall)');
     }
     if (minGreenS > maxGreenS) {
-      report(['groups', g, 'minGreenS'], `${minGreenS} s is more than maxGreenS (${maxGreenS} s)`);
+      report(['groups', g, 'minGreenS'], `${minGreenS} s exceeds maxGreenS (${maxGreenS} s)`);
     }
   });
   for (const [name, pairs] of Object.entries({ conflicts, yields, merges })) {
     pairs.forEach(([a, b], p) => {
       if (!known.has(a)) report([name, p, 0], `no group ${a}`);
       if (!known.has(b)) report([name, p, 1], `no group ${b}`);
-      if (a === b) report([name, p], `${a} with itself`);
+      if (a === b) report([name, p], `${a} is paired with itself`);
     });
   }
   reportStages(intersection, known, report);
   reportFlash(intersection, report);
   intersection.programs?.forEach(({ steps, timetable }, p) => {
-    // Only the first one is run.
+    // Only the first program is ever run.
     if (timetable && p === 0) {
       for (const { path, message } of timetableProblems(intersection, timetable)) {
         report(['programs', p, 'timetable', ...path], message);
@@ -189,7 +210,7 @@ const reportStages = (intersection: Intersection, known: Set<string>, report: Re
   ];
   repeats(all.map(({ stage }) => stage.id)).forEach((s) => {
     const again = all[s];
-    if (again) report([...again.at, 'id'], `${again.stage.id} is there twice`);
+    if (again) report([...again.at, 'id'], `duplicate id ${again.stage.id}`);
   });
   for (const { stage, at } of all) {
     const lit = [
@@ -200,14 +221,14 @@ const reportStages = (intersection: Intersection, known: Set<string>, report: Re
         path: ['permissive', g] as Path,
       })),
     ];
-    if (lit.length === 0) report(at, 'lights no group');
+    if (lit.length === 0) report(at, 'has no green signal group');
     lit.forEach((a, k) => {
       if (!known.has(a.id)) report([...at, ...a.path], `no group ${a.id}`);
       for (const b of lit.slice(0, k)) {
         if (b.id === a.id) {
-          report([...at, ...a.path], `${a.id} is there twice`);
+          report([...at, ...a.path], `${a.id} is listed twice`);
         } else if (!table.allows(a.id, a.permissive, b.id, b.permissive)) {
-          report([...at, ...a.path], `${a.id} conflicts with ${b.id} of the same stage`);
+          report([...at, ...a.path], `${a.id} conflicts with ${b.id} in the same stage`);
         }
       }
     });
@@ -220,7 +241,7 @@ const reportFlash = ({ groups, conflicts, yields }: Intersection, report: Report
     if (flashesAmber(a) && flashesAmber(b)) {
       report(
         ['groups', groups.findIndex(({ id }) => id === b), 'flash'],
-        `amber, but so does ${a}, which conflicts`,
+        `must not be amber, because the conflicting group ${a} also flashes amber`,
       );
     }
   }

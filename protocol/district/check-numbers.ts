@@ -1,4 +1,7 @@
-/** Checks that no two things of a district file have the same number to the outside. */
+/**
+ * Checks that the external numbers in a district file, which event logs and field protocols use,
+ * are unique.
+ */
 import type { Path, Report } from './check-intersection.ts';
 import type { NumberedIntersection } from './district.ts';
 import type { Numbered } from './numbers.ts';
@@ -6,7 +9,7 @@ import type { Numbered } from './numbers.ts';
 interface Given {
   readonly path: Path;
   readonly number: number | undefined;
-  /** What has the number, in words. */
+  /** Id of the item that has the number. */
   readonly owner: string;
 }
 
@@ -27,7 +30,11 @@ type Thing = { readonly id: string } & { readonly [K in Key]?: number };
 const given = (things: readonly Thing[], at: Path, key: Key): Given[] =>
   things.map((one, k) => ({ path: [...at, k, key], number: one[key], owner: one.id }));
 
-/** Each list has numbers of its own. Crossings and the vehicles beside them often share theirs. */
+/**
+ * Returns the lists within which an intersection's numbers must be unique. Pedestrian and vehicle
+ * groups are listed separately, because a crossing often shares the number of the parallel vehicle
+ * group.
+ */
 const numbersWithin = ({ groups, lanes = [] }: NumberedIntersection): Given[][] => {
   const numbers = given(groups, ['groups'], 'number');
   const isWalk = (_: unknown, k: number) => groups[k]?.kind === 'pedestrian';
@@ -50,6 +57,6 @@ const reportDoubles = (all: readonly Given[], report: Report): void => {
     if (number === undefined) continue;
     const other = owners.get(number);
     if (other === undefined) owners.set(number, owner);
-    else report(path, `${number} is already that of ${other}; choose another, or leave it out`);
+    else report(path, `${number} is already used by ${other}; choose another number or omit it`);
   }
 };

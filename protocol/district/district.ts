@@ -1,7 +1,7 @@
 /**
  * The schema of the district file: the intersections with their signal groups and conflicts, the
- * links between them, and the contract of their nodes. It is public: editors use
- * `protocol/schema/district.json` to complete and check a file that refers to it.
+ * links between them, and the cluster configuration. The schema is public: editors use
+ * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
 import { extended, partOf, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
@@ -13,22 +13,24 @@ export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as cons
 export type Control = (typeof CONTROLS)[number];
 
 export const INTERSECTIONS_MAX = 1000;
-/** The most in the file of a whole city, which `greenwave split` cuts into districts. */
+/**
+ * Maximum number of intersections in a city file, which `greenwave split` divides into districts.
+ */
 export const CITY_INTERSECTIONS_MAX = 20_000;
 export const GROUPS_MAX = 64;
 export const STAGES_MAX = 32;
-/** All pairs of groups. */
+/** Maximum number of pairs of signal groups. */
 const PAIRS_MAX = GROUPS_MAX * GROUPS_MAX;
 export const PROGRAMS_MAX = 64;
 export const LINKS_MAX = 10_000;
 export const PLANS_MAX = 100;
-/** The most movements that one signal group controls. */
+/** Maximum number of movements per signal group. */
 export const MOVEMENTS_MAX = 200;
 export const LANES_MAX = 128;
 
 /**
- * Names are used as keys of objects, as words on command lines and in the names of folders, so none
- * may contain a path.
+ * Pattern for names. Names are used as object keys, command-line arguments and directory names, so
+ * they must not contain whitespace or path components.
  */
 const PLAIN = '^(?!(__proto__|\\.\\.?)$)[^\\s/\\\\\\u0000-\\u001f\\u007f]+$';
 
@@ -48,45 +50,45 @@ const nodeSchema = (description?: string) =>
   });
 
 const seconds = (description: string) =>
-  Type.Number({ exclusiveMinimum: 0, maximum: 600, description: `${description} In seconds.` });
+  Type.Number({ exclusiveMinimum: 0, maximum: 600, description: `${description}, in seconds.` });
 
 export const groupSchema = Type.Object(
   {
     id: idSchema,
     kind: Type.Enum(['vehicle', 'pedestrian', 'bicycle', 'transit'], {
-      description: 'The road users that these lamps control.',
+      description: 'Type of road user that the signal group controls.',
     }),
-    minGreenS: seconds('Minimum green; for pedestrians the walk interval.'),
-    maxGreenS: seconds('Maximum green while another stage is waiting.'),
-    amberS: seconds('Amber; for pedestrians the clearance interval.'),
+    minGreenS: seconds('Minimum green (for pedestrians, the walk interval)'),
+    maxGreenS: seconds('Maximum green while another stage is waiting'),
+    amberS: seconds('Duration of amber (for pedestrians, the clearance interval)'),
     redClearanceS: Type.Number({
       minimum: 0,
       maximum: 60,
       description:
-        'Red clearance: red after amber, before a conflicting group may start. In seconds.',
+        'Red clearance: the time from the end of amber until a conflicting group may start, in seconds.',
     }),
     redAmberS: Type.Optional(
       Type.Number({
         minimum: 0,
         maximum: 10,
-        description: 'Red with amber before green, in countries that use it. In seconds.',
+        description: 'Duration of red-amber before green, in seconds, for countries that use it.',
       }),
     ),
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'The group stays red until there is a call, while the intersection runs without a plan. At a shared intersection this also applies under a plan. Default: served in every cycle.',
+          'If true, the group stays red until it is called. This applies when the intersection runs without a plan, and always at a shared intersection. Default: the group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
       Type.Enum(['minimum', 'maximum'], {
         description:
-          'Recall: a permanent call under control by sensors. `minimum`: the group is served as if somebody waited at every red (for pedestrians, pedestrian recall). `maximum`: its green also ignores gaps and lasts to the maximum while others wait. Adaptive control treats both as `minimum`.',
+          'Places a permanent call under sensor-based control. `minimum`: the group is served as if traffic were waiting at every red (for pedestrians, pedestrian recall). `maximum`: in addition, the green ignores gaps and runs to its maximum while other groups wait. Adaptive control treats both as `minimum`.',
       }),
     ),
     flash: Type.Optional(
       Type.Enum(['red', 'amber', 'dark'], {
-        description: 'What the group shows in fail-safe flashing. Default: red.',
+        description: 'Lamp state of the group during fail-safe flashing. Default: red.',
       }),
     ),
     movements: Type.Optional(
@@ -101,28 +103,36 @@ export const groupSchema = Type.Object(
               maxLength: 200,
               description: 'Lane or edge where the movement starts.',
             }),
-            to: Type.String({ maxLength: 200, description: 'Lane or edge where it ends.' }),
+            to: Type.String({
+              maxLength: 200,
+              description: 'Lane or edge where the movement ends.',
+            }),
             direction: Type.Optional(
               Type.String({
                 description: 'Direction in SUMO: s (straight), l, r, L, R (turns), t (U-turn).',
               }),
             ),
             stopThenTurn: Type.Optional(
-              Type.Boolean({ description: 'Vehicles may turn at red after a stop (`s` in SUMO).' }),
+              Type.Boolean({
+                description: 'True if vehicles may turn on red after stopping (`s` in SUMO).',
+              }),
             ),
           },
           { additionalProperties: false },
         ),
         {
           maxItems: MOVEMENTS_MAX,
-          description: 'The movements that these lamps control, as imported.',
+          description: 'Imported movements that the signal group controls.',
         },
       ),
     ),
   },
   { additionalProperties: false, title: 'Signal group' },
 );
-/** A signal group: lamps that always show the same. Times are in seconds. */
+/**
+ * A signal group: a set of lamps that always show the same indication, with its minimum green,
+ * amber and red clearance times in seconds.
+ */
 export type Group = Static<typeof groupSchema>;
 
 export const stageSchema = Type.Object(
@@ -130,24 +140,28 @@ export const stageSchema = Type.Object(
     id: idSchema,
     green: Type.Array(idSchema, {
       maxItems: GROUPS_MAX,
-      description: 'Groups with a protected green.',
+      description: 'Signal groups with a protected green.',
     }),
     permissive: Type.Optional(
       Type.Array(idSchema, {
         maxItems: GROUPS_MAX,
-        description: 'Groups with a permissive green, which yields to others (filter turn).',
+        description:
+          'Signal groups with a permissive green, on which traffic must yield (filter turn).',
       }),
     ),
   },
   { additionalProperties: false, title: 'Stage' },
 );
-/** Signal groups that are green together. */
+/**
+ * A stage: a set of signal groups that are green at the same time, either protected (`green`) or
+ * `permissive`.
+ */
 export type Stage = Static<typeof stageSchema>;
 
 const pair = (first: string, second: string) =>
   Type.Tuple([idSchema, idSchema], { description: `[${first}, ${second}]` });
 
-/** The most greens of one group in a cycle. */
+/** Maximum number of greens per signal group and cycle. */
 const GREENS_MAX = 64;
 const CYCLE_S_MAX = 3600;
 
@@ -156,16 +170,20 @@ export const greenSchema = Type.Object(
     fromS: Type.Number({
       minimum: 0,
       maximum: CYCLE_S_MAX,
-      description: 'Start, counted from the start of the program. In seconds.',
+      description: 'Start of the green, in seconds from the start of the program.',
     }),
     untilS: Type.Number({
       exclusiveMinimum: 0,
       maximum: 2 * CYCLE_S_MAX,
       description:
-        'End, when amber begins. Later than the cycle’s if the green goes on in the next. In seconds.',
+        'End of the green (start of amber), in seconds. Greater than `cycleS` if the green continues into the next cycle.',
     }),
-    permissive: Type.Optional(Type.Boolean({ description: 'The green yields to others.' })),
-    amberS: Type.Optional(seconds('Amber, if it is longer than the group’s.')),
+    permissive: Type.Optional(
+      Type.Boolean({ description: 'True if traffic must yield during this green.' }),
+    ),
+    amberS: Type.Optional(
+      seconds('Duration of amber (if longer than the signal group’s `amberS`)'),
+    ),
   },
   { additionalProperties: false, title: 'Green' },
 );
@@ -175,41 +193,45 @@ export const timetableSchema = Type.Object(
     cycleS: Type.Number({
       exclusiveMinimum: 0,
       maximum: CYCLE_S_MAX,
-      description: 'Length of the cycle. In seconds.',
+      description: 'Cycle length, in seconds.',
     }),
     greens: recordOf(Type.Array(greenSchema, { minItems: 1, maxItems: GREENS_MAX }), {
       description:
-        'The greens of each signal group. Two that meet are one green, of which a part is permissive. A group without any stays red.',
+        'The greens of each signal group. Two adjacent greens form one continuous green, of which one part is permissive. A group without greens stays red.',
     }),
   },
   {
     additionalProperties: false,
     title: 'Timetable',
     description:
-      'When each signal group is green. Under `fixed` control the lamps follow it to the second; without it, the steps.',
+      'The green times of each signal group. Under `fixed` control, the lamps follow the timetable exactly, or `steps` if there is no timetable.',
   },
 );
-/** When each signal group is green within a cycle. Times are in seconds. */
+/** The green times of each signal group within a cycle, in seconds. */
 export type Timetable = Static<typeof timetableSchema>;
 
 export const programSchema = Type.Object(
   {
     id: idSchema,
     offsetS: Type.Number({
-      description: 'The point of the cycle at which the program starts. In seconds.',
+      description: 'Offset of the program’s start within the cycle, in seconds.',
     }),
     steps: Type.Array(
       Type.Object(
         {
           stage: idSchema,
-          greenS: seconds('Green time of the stage.'),
+          greenS: seconds('Green time of the stage'),
           splitS: Type.Optional(
-            seconds('Split: from the beginning of this green to that of the next.'),
+            seconds('Split: the time from the start of this green to the start of the next'),
           ),
         },
         { additionalProperties: false },
       ),
-      { minItems: 1, maxItems: STAGES_MAX, description: 'The stages in their order.' },
+      {
+        minItems: 1,
+        maxItems: STAGES_MAX,
+        description: 'The stages in the order in which they run.',
+      },
     ),
     timetable: Type.Optional(timetableSchema),
   },
@@ -223,7 +245,7 @@ export type Program = Static<typeof programSchema>;
 
 const lanesOptions = {
   maxItems: LANES_MAX,
-  description: 'Lanes with sensors. Missing values are taken to be as usual in towns.',
+  description: 'Lanes with sensors. Omitted values default to typical urban values.',
 };
 
 export const intersectionSchema = Type.Object(
@@ -232,38 +254,40 @@ export const intersectionSchema = Type.Object(
     node: Type.Optional(nodeSchema('The node that serves the whole intersection.')),
     nodes: Type.Optional(
       recordOf(nodeSchema(), {
-        description: 'For a shared intersection: the node that serves each group.',
+        description: 'The node that serves each signal group of a shared intersection.',
       }),
     ),
-    position: Type.Tuple([Type.Number(), Type.Number()], { description: '[x, y] in metres.' }),
+    position: Type.Tuple([Type.Number(), Type.Number()], {
+      description: 'Position as [x, y], in metres.',
+    }),
     groups: Type.Array(groupSchema, { minItems: 1, maxItems: GROUPS_MAX }),
     conflicts: Type.Array(pair('group', 'group'), {
       maxItems: PAIRS_MAX,
-      description: 'Pairs of groups that must never be green together.',
+      description: 'Pairs of signal groups that must never be green together.',
     }),
     yields: Type.Array(pair('group', 'to'), {
       maxItems: PAIRS_MAX,
       description:
-        'Pairs of groups that may be green together only while the green of the first is permissive.',
+        'Pairs of signal groups that may be green together only while the first has a permissive green.',
     }),
     merges: Type.Optional(
       Type.Array(pair('group', 'group'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of groups from one edge that merge. SUMO lists them as foes, but they do not conflict. For information.',
+          'Pairs of signal groups whose traffic comes from the same edge and merges. SUMO lists them as foes, but they do not conflict. Informational only.',
       }),
     ),
     lanes: Type.Optional(Type.Array(laneSchema, lanesOptions)),
     control: Type.Optional(
       Type.Enum(CONTROLS, {
         description:
-          'The most adaptive control mode that is allowed. `adaptive`: by sensors alone; `coordinated`: by the district’s plan; `actuated`: by gaps in the traffic; `fixed`: by fixed times. If a mode lacks data, the next lower one is used. Default: adaptive. A shared intersection runs by its plan.',
+          'The most adaptive control mode allowed. `adaptive`: timed by sensors alone. `coordinated`: timed by the district’s plan. `actuated`: timed by gaps in traffic. `fixed`: fixed times. If a mode lacks the data it needs, the intersection falls back to the next one. A shared intersection always follows its plan. Default: `adaptive`.',
       }),
     ),
     forecasts: Type.Optional(
       Type.Boolean({
         description:
-          'Whether the intersection uses its neighbours’ forecasts of arriving vehicles. Default: true.',
+          'True if the intersection uses its neighbours’ forecasts of arriving vehicles. Default: true.',
       }),
     ),
     stages: Type.Array(stageSchema, { minItems: 1, maxItems: STAGES_MAX }),
@@ -271,14 +295,17 @@ export const intersectionSchema = Type.Object(
       Type.Array(stageSchema, {
         maxItems: STAGES_MAX,
         description:
-          'Further stages that adaptive control may choose. Plans and programs have none.',
+          'Additional stages that adaptive control may select. Plans and programs cannot use them.',
       }),
     ),
     programs: Type.Optional(Type.Array(programSchema, { maxItems: PROGRAMS_MAX })),
   },
   { additionalProperties: false, title: 'Intersection' },
 );
-/** An intersection with its signals and the node or nodes that serve it. */
+/**
+ * The description of an intersection: its signal groups, conflicts and stages, and the node or
+ * nodes that serve it.
+ */
 export type Intersection = Static<typeof intersectionSchema>;
 
 export const linkSchema = Type.Object(
@@ -287,11 +314,11 @@ export const linkSchema = Type.Object(
     to: idSchema,
     lengthM: Type.Number({
       exclusiveMinimum: 0,
-      description: 'Length from stop line to stop line. In metres.',
+      description: 'Length from stop line to stop line, in metres.',
     }),
     speedMps: Type.Number({
       exclusiveMinimum: 0,
-      description: 'Free-flow speed. In metres a second.',
+      description: 'Free-flow speed, in metres per second.',
     }),
     lanes: Type.Optional(Type.Integer({ minimum: 1 })),
     fromGroups: Type.Optional(
@@ -313,7 +340,10 @@ export const linkSchema = Type.Object(
     description: 'A street between two intersections.',
   },
 );
-/** A street from one intersection to another. Length in metres, speed in metres a second. */
+/**
+ * A directed street from one intersection to another, with its length in metres and its free-flow
+ * speed in metres per second.
+ */
 export type Link = Static<typeof linkSchema>;
 
 export const borderSchema = extended(
@@ -322,34 +352,34 @@ export const borderSchema = extended(
     district: Type.String({
       minLength: 1,
       maxLength: 64,
-      description: 'District of the end that is not in this file.',
+      description: 'Name of the district that contains the other end of the street.',
     }),
   },
   {
     additionalProperties: false,
     title: 'Border',
-    description: 'A street to or from an intersection of another district.',
+    description: 'A street to or from an intersection in another district.',
   },
 );
 /** A street that leaves or enters the district. */
 export type Border = Static<typeof borderSchema>;
 
 /*
- * What follows stands in files alone. `numbers.ts` takes the numbers and names out of what nodes send
- * and compare.
+ * A signal group with its external numbers. The `numbered…` schemas apply only to district files:
+ * `numbers.ts` removes the numbers and names from the descriptions that nodes exchange and compare.
  */
 
 export const numberedGroupSchema = extended(
   groupSchema,
   {
     number: numberField(
-      'Phase or signal group in event logs and protocols. A crossing may have that of a vehicle group.',
+      'Phase or signal group number in event logs and field protocols. A crossing may share the number of a vehicle group.',
     ),
     callNumber: numberField(
-      'Channel of the group’s push button. Default: the number of the group.',
+      'Input channel of the group’s push button. Default: the group’s number.',
     ),
     preemptNumber: numberField(
-      'Preemption, or emergency route, that this group serves. Default: the number of the group.',
+      'Number of the preemption or emergency route that this group serves. Default: the group’s number.',
     ),
   },
   { additionalProperties: false, title: 'Signal group' },
@@ -358,13 +388,13 @@ export const numberedGroupSchema = extended(
 export const numberedIntersectionSchema = extended(
   intersectionSchema,
   {
-    number: numberField('The `DeviceId` of event logs.', INTERSECTION_NUMBER_MAX),
+    number: numberField('The intersection’s `DeviceId` in event logs.', INTERSECTION_NUMBER_MAX),
     name: Type.Optional(
       Type.String({
         minLength: 1,
         maxLength: 100,
         pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
-        description: 'For people, such as Main St / 1st.',
+        description: 'Display name, such as Main St / 1st.',
       }),
     ),
     groups: Type.Array(numberedGroupSchema, { minItems: 1, maxItems: GROUPS_MAX }),
@@ -372,7 +402,9 @@ export const numberedIntersectionSchema = extended(
   },
   { additionalProperties: false, title: 'Intersection' },
 );
-/** An intersection as it stands in a file, with the numbers and the name that the outside uses. */
+/**
+ * An intersection as written in a district file, including its external numbers and display name.
+ */
 export type NumberedIntersection = Static<typeof numberedIntersectionSchema>;
 
 export const districtSchema = Type.Object(
@@ -381,14 +413,14 @@ export const districtSchema = Type.Object(
     name: Type.String({
       minLength: 1,
       maxLength: 64,
-      description: 'Name of the district. Nodes with the same name belong together.',
+      description: 'Name of the district. Only nodes with the same district name form a cluster.',
     }),
     expect: Type.Optional(
       Type.Integer({
         minimum: 1,
         maximum: INTERSECTIONS_MAX,
         description:
-          'Number of nodes that the district starts with. Its first group is founded when a majority of them is there.',
+          'Initial number of nodes in the district. The cluster is bootstrapped once a majority of them is running.',
       }),
     ),
     intersections: Type.Array(numberedIntersectionSchema, {
@@ -408,7 +440,7 @@ export const districtSchema = Type.Object(
         minLength: 1,
         maxLength: 64,
         description:
-          'Time zone of the hours of plans: a name of the IANA database, such as Europe/Berlin. Default: that of the leader’s host.',
+          'IANA time zone for the hours of plans, such as Europe/Berlin. Default: the time zone of the leader’s host.',
       }),
     ),
     holidays: holidaysField,
@@ -417,7 +449,7 @@ export const districtSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 744,
         description:
-          'Longest time for which people can force a sensor or an input (`greenwave order`). In hours. Default: 24.',
+          'Maximum time for which an operator can force a sensor or an input (`greenwave order`), in hours. Default: 24.',
       }),
     ),
     timing: Type.Optional(partOf(timingSchema)),
@@ -430,8 +462,8 @@ export const districtSchema = Type.Object(
   },
 );
 /**
- * A district file as it is written. Lengths are in metres, times in seconds, speeds in metres a
- * second.
+ * The content of a district file, before defaults are filled in. Lengths are in metres, signal
+ * times in seconds, and speeds in metres per second. `docs/district-file.md` describes the format.
  */
 export type DistrictFile = Static<typeof districtSchema>;
 

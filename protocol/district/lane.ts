@@ -1,15 +1,18 @@
-/** The description of a lane with sensors: its speed and its saturation flow. */
+/** The schema of a lane with sensors, including its free-flow speed and saturation flow. */
 import { extended, type Static, Type } from '../schema.ts';
 import { NUMBER_MAX } from './numbers.ts';
 
-/** A field for a number that the outside uses. */
+/**
+ * Creates an optional schema field for an external number, as used in event logs and field
+ * protocols.
+ */
 export const numberField = (description: string, maximum = NUMBER_MAX) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum, description }));
 
 const options = {
   additionalProperties: false,
   title: 'Lane',
-  description: 'A lane that ends at a stop line. Movements refer to it as `from`.',
+  description: 'A lane that ends at a stop line. Movements refer to it in their `from` field.',
 };
 
 export const laneSchema = Type.Object(
@@ -18,13 +21,14 @@ export const laneSchema = Type.Object(
     speedMps: Type.Number({
       exclusiveMinimum: 0,
       maximum: 100,
-      description: 'Free-flow speed. In metres a second.',
+      description: 'Free-flow speed, in metres per second.',
     }),
     saturationVph: Type.Optional(
       Type.Number({
         minimum: 100,
         maximum: 5000,
-        description: 'Saturation flow: vehicles that leave a queue in an hour of green.',
+        description:
+          'Saturation flow: the number of vehicles that leave a queue per hour of green.',
       }),
     ),
     approach: Type.Optional(
@@ -32,14 +36,14 @@ export const laneSchema = Type.Object(
         minLength: 1,
         maxLength: 200,
         description:
-          'The same for lanes that lie side by side: vehicles may change between them. Loops then count for all of them.',
+          'Name shared by adjacent lanes between which vehicles can change. Loop counts are then pooled across these lanes.',
       }),
     ),
     lengthM: Type.Optional(
       Type.Number({
         minimum: 0,
         description:
-          'Length of a lane between two junctions of the same intersection, which fills up soon. In metres.',
+          'Length in metres, for a short lane between two junctions of the same intersection, which fills up quickly.',
       }),
     ),
   },
@@ -47,12 +51,12 @@ export const laneSchema = Type.Object(
 );
 export type Lane = Static<typeof laneSchema>;
 
-/** A lane as it stands in a file, with the numbers that the outside uses. */
+/** A lane as written in a district file, including its detector channel numbers. */
 export const numberedLaneSchema = extended(
   laneSchema,
   {
     number: numberField('Detector channel of the loop at the stop line.'),
-    advanceNumber: numberField('Detector channel of the loop upstream.'),
+    advanceNumber: numberField('Detector channel of the upstream (advance) loop.'),
   },
   options,
 );

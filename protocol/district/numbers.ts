@@ -1,23 +1,23 @@
 /**
- * The numbers and names by which the outside knows the parts of a district: event logs, metrics,
- * protocols of the field and people. Everything that speaks outward asks `numbersOf`.
+ * External numbers and names, which identify the parts of a district in event logs, metrics, field
+ * protocols and displays. All external interfaces obtain them from `numbersOf`.
  *
- * They stand in the district file beside what they belong to, but are taken out of it when the file
- * is read: nodes send each other the description of an intersection and compare its digest, and a
- * number must neither change that nor reach an older node, which would refuse it. So two files of a
- * district may differ in them.
+ * They are written inline in the district file but removed when the file is read. Nodes exchange
+ * intersection descriptions and compare their digests, so a number must neither change a digest nor
+ * reach an older node, which would reject it. Two files of the same district may therefore differ
+ * in their numbers and names.
  */
 import type { DistrictFile, Intersection, NumberedIntersection } from './district.ts';
 import type { FiledPlan, NumberedPlan } from './plan.ts';
 
-/** The highest number of a signal group, an input or a detector channel in protocols of the field. */
+/** Highest number of a signal group, an input or a detector channel in field protocols. */
 export const NUMBER_MAX = 255;
-/** That of an intersection in SAE J2735. */
+/** Highest intersection number in SAE J2735. */
 export const INTERSECTION_NUMBER_MAX = 65_535;
-/** The highest pattern of NTCIP 1202; what follows means free operation and flashing. */
+/** Highest pattern number in NTCIP 1202. The values above it mean free operation and flashing. */
 export const PLAN_NUMBER_MAX = 253;
 
-/** What a file numbers. */
+/** The parts of a district file that can have external numbers. */
 export type Numbered = Pick<DistrictFile, 'intersections' | 'plans'>;
 
 const LABELS = ['number', 'name', 'callNumber', 'preemptNumber', 'advanceNumber'] as const;
@@ -30,12 +30,14 @@ const withoutLabels = <T extends object>(one: T): Omit<T, Label> => {
   return Object.fromEntries(entries) as Omit<T, Label>;
 };
 
-/** Whether the file gives numbers or names. */
+/** Returns true if the file specifies any external numbers or names. */
 export const isNumbered = ({ intersections, plans = [] }: Numbered): boolean =>
   plans.some(hasLabel) ||
   intersections.some((one) => [one, ...one.groups, ...(one.lanes ?? [])].some(hasLabel));
 
-/** The intersection as nodes know it. */
+/**
+ * Returns the intersection without its external numbers and names, in the form that nodes exchange.
+ */
 export const plainIntersection = (filed: NumberedIntersection): Intersection => {
   const { groups, lanes, ...rest } = withoutLabels(filed);
   return {
@@ -47,21 +49,21 @@ export const plainIntersection = (filed: NumberedIntersection): Intersection => 
 
 export const plainPlan = (filed: NumberedPlan): FiledPlan => withoutLabels(filed);
 
-/** The numbers of one intersection. Groups and lanes are known by their ids. */
+/** The external numbers of one intersection. The maps are keyed by signal group id or lane id. */
 export interface IntersectionNumbers {
   /** `DeviceId` in event logs. */
   readonly device: number;
-  /** For people: the id where the file gives no name. */
+  /** Display name. Defaults to the intersection's id. */
   readonly name: string;
-  /** Phases or signal groups. */
+  /** Phase or signal group numbers, by signal group. */
   readonly groups: ReadonlyMap<string, number>;
-  /** Channels of push buttons, by signal group. */
+  /** Push button channels, by signal group. */
   readonly calls: ReadonlyMap<string, number>;
-  /** Preemptions, by signal group. */
+  /** Preemption numbers, by signal group. */
   readonly preemptions: ReadonlyMap<string, number>;
-  /** Detector channels of the loops at stop lines, by lane. */
+  /** Detector channels of the stop-line loops, by lane. */
   readonly stopLines: ReadonlyMap<string, number>;
-  /** Detector channels of the loops upstream, by lane. */
+  /** Detector channels of the upstream (advance) loops, by lane. */
   readonly advances: ReadonlyMap<string, number>;
 }
 
@@ -70,7 +72,7 @@ export interface DistrictNumbers {
   readonly plans: ReadonlyMap<string, number>;
 }
 
-/** What numbers are made of: a district that was read from a file, or that somebody described. */
+/** Input for assigning numbers: a district that was read from a file or built in code. */
 interface Described {
   readonly intersections: readonly NumberedIntersection[];
   readonly plans?: readonly NumberedPlan[];
@@ -78,8 +80,9 @@ interface Described {
 }
 
 /**
- * The numbers of a district: those of its file. What has none gets its place in its list, or the next
- * number that is free. So numbers stay the same as long as new things are added at the end.
+ * Returns the external numbers of a district. An item without a number in the file gets its 1-based
+ * position in its list, or the next free number if that is in use. Numbers are therefore stable as
+ * long as new items are appended.
  */
 export const numbersOf = (district: Described): DistrictNumbers => {
   const { intersections, plans = [] } = district.numbered ?? district;
@@ -99,7 +102,7 @@ const numbersAt = (
   const own = numbering(groups.map(inPlace));
   const like = (given: 'callNumber' | 'preemptNumber') =>
     byId(groups, numbering(groups.map((group, k) => ({ given: group[given], wish: own[k] ?? 1 }))));
-  // Both loops of a lane stand together.
+  // By default, the two loops of a lane get consecutive channels.
   const loops = numbering(
     lanes.flatMap(({ number, advanceNumber }, k) => [
       { given: number, wish: 2 * k + 1 },
@@ -125,7 +128,7 @@ const numbersAt = (
 
 interface Wish {
   readonly given: number | undefined;
-  /** The default. */
+  /** Default number, used if the file specifies none and the number is free. */
   readonly wish: number;
 }
 
@@ -134,7 +137,9 @@ const inPlace = ({ number }: { readonly number?: number }, place: number): Wish 
   wish: place + 1,
 });
 
-/** Undefined where more things want a number than there are. */
+/**
+ * Assigns a number to each request. A result is undefined if there are more requests than numbers.
+ */
 const numbering = (wishes: readonly Wish[], most = NUMBER_MAX): (number | undefined)[] => {
   const taken = new Set(wishes.flatMap(({ given }) => given ?? []));
   const take = (number: number | undefined) => {
@@ -169,12 +174,12 @@ const byId = (
     }),
   );
 
-/** Leaders end the names of the plans that they adopt with their term and a number. */
+/** Leaders append their term and a sequence number to the id of each plan that they adopt. */
 const LEADER_SUFFIX = /\.t\d+\.\d+$/;
 
 /**
- * The number of a plan by its name in the log. What the leader has computed has none in the file, and
- * gets the highest.
+ * Creates a function that returns the external number for a plan id in the log. A plan that the
+ * leader computed is not in the file, and gets the highest number.
  */
 export const planNumberIn =
   ({ plans }: Pick<DistrictNumbers, 'plans'>) =>

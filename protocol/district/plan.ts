@@ -1,7 +1,7 @@
 /**
  * Signal plans: cycle, offsets and splits (a pattern in NTCIP 1202). The nodes agree on a plan
- * through the log. A plan cannot cause anything unsafe: minimum greens, clearances and the conflict
- * table apply to every stage.
+ * through the log. A plan cannot make the signals unsafe, because minimum greens, clearances and
+ * the conflict table are enforced for every stage.
  */
 import { extended, type Static, Type } from '../schema.ts';
 import { PLAN_NUMBER_MAX } from './numbers.ts';
@@ -14,7 +14,7 @@ export const planSchema = Type.Object(
     cycleS: Type.Number({
       minimum: 5,
       maximum: 600,
-      description: 'Length of the common cycle. In seconds.',
+      description: 'Length of the common cycle, in seconds.',
     }),
     intersections: Type.Array(
       Type.Object(
@@ -23,7 +23,8 @@ export const planSchema = Type.Object(
           offsetS: Type.Number({
             minimum: 0,
             maximum: 600,
-            description: 'Offset: when the first stage begins within the common cycle. In seconds.',
+            description:
+              'Offset: the start of the first stage within the common cycle, in seconds.',
           }),
           splits: Type.Array(
             Type.Object(
@@ -33,7 +34,7 @@ export const planSchema = Type.Object(
                   exclusiveMinimum: 0,
                   maximum: 600,
                   description:
-                    'Split: green, amber and red clearance of the stage together. In seconds.',
+                    'Split: the sum of the stage’s green, amber and red clearance, in seconds.',
                 }),
               },
               { additionalProperties: false },
@@ -41,7 +42,8 @@ export const planSchema = Type.Object(
             {
               minItems: 1,
               maxItems: 32,
-              description: 'The stages in their order. Their splits add up to the cycle.',
+              description:
+                'The stages in the order in which they run. The splits must add up to the cycle length.',
             },
           ),
         },
@@ -51,11 +53,11 @@ export const planSchema = Type.Object(
   },
   { additionalProperties: false, title: 'Plan' },
 );
-/** A time of day, such as 07:30. */
+/** Pattern for a time of day, such as 07:30. */
 export const HOUR = '^([01]\\d|2[0-3]):[0-5]\\d$';
-/** A date, with or without its year: 2026-12-24 or 12-24. */
+/** Pattern for a date with or without a year: 2026-12-24 or 12-24. */
 const DATE = '(\\d{4}-)?((0[1-9]|1[0-2])-(0[1-9]|[12]\\d)|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)';
-/** A date, or a name for many days. */
+/** Pattern for a day: a day of the week, `holiday`, or a date. */
 export const DAY = `^(mon|tue|wed|thu|fri|sat|sun|holiday|${DATE})$`;
 export const HOLIDAY_DATE = `^${DATE}$`;
 const DAYS_MAX = 400;
@@ -64,7 +66,7 @@ export const holidaysField = Type.Optional(
   Type.Array(Type.String({ pattern: HOLIDAY_DATE }), {
     maxItems: DAYS_MAX,
     description:
-      'Dates that count as `holiday` for plans, and as no day of the week: 2026-12-24, or 12-24 in every year.',
+      'Dates that plans treat as `holiday` instead of as a day of the week. Write 2026-12-24 for one year, or 12-24 for every year.',
   }),
 );
 
@@ -76,35 +78,35 @@ export const filedPlanSchema = extended(
         {
           from: Type.String({
             pattern: HOUR,
-            description: 'Start, in the district’s time zone, such as 07:30.',
+            description: 'Start time in the district’s time zone, such as 07:30.',
           }),
           to: Type.String({
             pattern: HOUR,
-            description: 'End. If it is earlier than `from`, the plan ends on the next day.',
+            description: 'End time. If it is earlier than `from`, the plan ends on the next day.',
           }),
           days: Type.Optional(
             Type.Array(Type.String({ pattern: DAY }), {
               minItems: 1,
               maxItems: DAYS_MAX,
               description:
-                'Days on which the hours begin: `mon` to `sun`, `holiday`, or dates. Default: every day.',
+                'Days on which the time range starts: `mon` to `sun`, `holiday`, or dates. Default: every day.',
             }),
           ),
         },
         {
           additionalProperties: false,
           description:
-            'Hours of the day in which this plan is in force, whatever the traffic. At other times the leader starts with the first plan without hours, and replaces it when the measured traffic calls for another.',
+            'Time range in which this plan is in effect regardless of traffic. At other times, the leader starts with the first plan without `hours` and replaces it when the measured traffic requires a different plan.',
         },
       ),
     ),
   },
-  { additionalProperties: false, title: 'Filed plan' },
+  { additionalProperties: false, title: 'Configured plan' },
 );
 /** A plan in a district file. */
 export type FiledPlan = Static<typeof filedPlanSchema>;
 
-/** A plan as it stands in a file, with the number that the outside uses. */
+/** A plan as written in a district file, including its external number. */
 export const numberedPlanSchema = extended(
   filedPlanSchema,
   {
@@ -113,14 +115,17 @@ export const numberedPlanSchema = extended(
         minimum: 1,
         maximum: PLAN_NUMBER_MAX,
         description:
-          'Plan or pattern in event logs and protocols; some of these know 1 to 16 alone.',
+          'Plan or pattern number in event logs and field protocols. Some protocols support only 1 to 16.',
       }),
     ),
   },
-  { additionalProperties: false, title: 'Filed plan' },
+  { additionalProperties: false, title: 'Configured plan' },
 );
 export type NumberedPlan = Static<typeof numberedPlanSchema>;
 
-/** Cycle, offsets and splits for intersections of a district, in seconds. */
+/**
+ * A signal plan: the common cycle length, and the offset and splits of each intersection, in
+ * seconds.
+ */
 export type Plan = Static<typeof planSchema>;
 export type IntersectionPlan = Plan['intersections'][number];

@@ -1,29 +1,41 @@
-/** Queries on a district, such as which nodes serve an intersection and which groups a stage lights. */
+/**
+ * Queries on a district, such as the nodes that serve an intersection and the signal groups that
+ * are green in a stage.
+ */
 import type { Intersection, Stage } from './district.ts';
 
-/** The nodes that serve an intersection, sorted by id. */
+/** Returns the nodes that serve an intersection, sorted by id. */
 export const nodesOf = (intersection: Intersection): string[] =>
   intersection.node !== undefined
     ? [intersection.node]
     : [...new Set(Object.values(intersection.nodes ?? {}))].sort();
 
-/** Whether several nodes serve the intersection. Then each green needs a committed right of way. */
+/**
+ * Returns true if several nodes serve the intersection. Each green then requires a committed right
+ * of way.
+ */
 export const isShared = (intersection: Intersection): boolean => nodesOf(intersection).length > 1;
 
-/** The intersection that a node serves, if any. */
+/**
+ * Finds the intersection that a node serves.
+ *
+ * @param district - A district, or any object with a list of `intersections`.
+ * @param node - The id of the node.
+ * @returns The intersection, or undefined if the node serves none.
+ */
 export const intersectionOf = (
   { intersections }: { readonly intersections: readonly Intersection[] },
   node: string,
 ): Intersection | undefined =>
   intersections.find((intersection) => nodesOf(intersection).includes(node));
 
-/** The groups that are green in a stage, protected and permissive. */
+/** Returns the signal groups that have a protected or permissive green in a stage. */
 export const litBy = (stage: Stage): string[] => [...stage.green, ...(stage.permissive ?? [])];
 
 /**
- * The groups whose protected green cannot go on as a permissive one from one stage to the next,
- * because a movement that they then yield to starts there. Who was let in under protection is still
- * inside, so these groups pass through amber and red.
+ * Returns the signal groups whose protected green in `from` cannot continue as a permissive green
+ * in `to`, because a movement that they must yield to starts there. Vehicles that entered under
+ * protection may still be in the intersection, so these groups must pass through amber and red.
  */
 export const losingProtection = (
   { yields }: Pick<Intersection, 'yields'>,
@@ -43,12 +55,20 @@ export const losingProtection = (
   );
 };
 
-/** The street of a lane: SUMO numbers the lanes of one. */
+/**
+ * Returns the street (SUMO edge) of a lane. A SUMO lane id is the edge id followed by the lane
+ * index.
+ */
 export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
 
-/** Long enough to get a detector repaired on a working day. */
+/**
+ * Default limit for forcing a sensor or an input: long enough to have a detector repaired on a
+ * working day.
+ */
 const FORCED_HOURS = 24;
 
-/** The longest time for which people can force a sensor or an input, in milliseconds. */
+/**
+ * Returns the maximum time for which an operator can force a sensor or an input, in milliseconds.
+ */
 export const forcedMsMax = ({ forcedHoursMax = FORCED_HOURS }: { forcedHoursMax?: number }) =>
   forcedHoursMax * 3_600_000;

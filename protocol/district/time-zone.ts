@@ -1,9 +1,9 @@
 /**
- * Checks the name of a time zone. `Intl` has the rules of every zone of the IANA database, also for
- * daylight saving time, so that a district file needs the name alone.
+ * Validates time zone names. `Intl` has the rules of every IANA time zone, including daylight
+ * saving time, so a district file needs only the name.
  */
 
-/** Why `name` cannot be a district's time zone; undefined when it can. */
+/** Returns an error message if `name` is not a valid time zone, otherwise undefined. */
 export const timeZoneProblem = (name: string): string | undefined => {
   if (isTimeZone(name)) return undefined;
   const place = name.trim().replace(/\s+/g, '_').toLowerCase();
@@ -11,12 +11,15 @@ export const timeZoneProblem = (name: string): string | undefined => {
     [zone, zone.split('/').at(-1)].some((one) => one?.toLowerCase() === place),
   );
   const remedy = meant
-    ? `write ${meant}`
-    : 'write one such as Europe/Berlin, or leave it out for that of the leader’s host';
-  return `${JSON.stringify(name)} is no time zone of the IANA database; ${remedy}`;
+    ? `did you mean ${meant}?`
+    : 'use a name such as Europe/Berlin, or omit it to use the time zone of the leader’s host';
+  return `${JSON.stringify(name)} is not an IANA time zone; ${remedy}`;
 };
 
-/** Some versions of Node accept offsets too. An offset is no zone: it ignores daylight saving. */
+/**
+ * Returns true for a named time zone. Some Node.js versions also accept UTC offsets, which are
+ * rejected here because they ignore daylight saving time.
+ */
 const isTimeZone = (name: string): boolean => {
   try {
     return /^[a-z]/i.test(name) && new Intl.DateTimeFormat('en', { timeZone: name }) !== undefined;

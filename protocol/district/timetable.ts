@@ -1,17 +1,19 @@
 /**
- * The timetable of a fixed-time program: when each signal group is green within a cycle. Engineers
- * plan signals this way, so it can express what stages cannot: a street that ends before another,
- * a time in which all have red, a green that outlasts that of the walkers beside it.
+ * The timetable of a fixed-time program: the green times of each signal group within a cycle.
+ * Traffic engineers design signals in this form, and it can express timings that stages cannot: an
+ * approach whose green ends early, an all-red interval, or a vehicle green that outlasts the
+ * parallel pedestrian green.
  *
- * A timetable that would cut a minimum green, an amber or a clearance, or light a conflict, is found
- * here, when the file is read. The lamp driver would refuse it only in the middle of the night.
+ * A timetable that would shorten a minimum green, an amber or a red clearance, or show conflicting
+ * greens, is rejected when the file is read. Otherwise the error would surface only at run time,
+ * when the lamp driver rejects the sequence.
  */
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Timetable } from './district.ts';
 
-/** Least red between an amber and the next green of the same group. In seconds. */
+/** Minimum red between an amber and the next green of the same signal group, in seconds. */
 export const RED_S_MIN = 0.25;
-/** Times are written to the millisecond. */
+/** Tolerance for comparing times, which are rounded to the millisecond. */
 const ROUNDING_S = 0.002;
 
 export interface Part {
@@ -20,20 +22,20 @@ export interface Part {
   readonly untilS: number;
 }
 
-/** A green without interruption, which may be permissive for a time. */
+/** An uninterrupted green, parts of which may be permissive. */
 export interface Run {
   readonly group: string;
   readonly fromS: number;
   readonly untilS: number;
   readonly parts: readonly Part[];
   readonly amberS: number;
-  /** Red with amber before it: none where the group has had amber just before. */
+  /** Duration of red-amber before the green. Zero if the preceding red is too short for it. */
   readonly redAmberS: number;
-  /** It never ends. */
+  /** True if the green lasts for the whole cycle. */
   readonly isEndless: boolean;
 }
 
-/** The uninterrupted greens of a group, in the order of their starts. */
+/** Returns the uninterrupted greens of a signal group, sorted by start time. */
 export const runsOf = (
   { cycleS, greens }: Timetable,
   { id, amberS, redAmberS = 0 }: Group,
@@ -72,7 +74,10 @@ export const runsOf = (
 type Report = (group: string, message: string) => void;
 type Described = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
 
-/** Why the lamps could not follow a timetable. Empty when they can. */
+/**
+ * Returns the reasons why the lamps could not follow a timetable. The result is empty if the
+ * timetable is valid.
+ */
 export const timetableProblems = (
   { groups, conflicts, yields }: Described,
   timetable: Timetable,
@@ -115,7 +120,8 @@ const reportTimes = (
   { cycleS, report }: { readonly cycleS: number; readonly report: Report },
 ): void => {
   runs.forEach((run, k) => {
-    if (run.parts.some(({ fromS, untilS }) => untilS <= fromS)) report(run.group, 'ends too early');
+    if (run.parts.some(({ fromS, untilS }) => untilS <= fromS))
+      report(run.group, 'has a green that does not end after it starts');
     if (run.isEndless) return;
     const greenS = run.untilS - run.fromS;
     if (greenS < minGreenS - ROUNDING_S) {
@@ -125,7 +131,7 @@ const reportTimes = (
       );
     }
     if (run.amberS < amberS - ROUNDING_S) {
-      report(run.group, `has ${run.amberS} s of amber, less than its ${amberS} s`);
+      report(run.group, `has ${run.amberS} s of amber, less than its required ${amberS} s`);
     }
     const nextS = runs[k + 1]?.fromS ?? (runs[0]?.fromS ?? 0) + cycleS;
     if (nextS < run.untilS + run.amberS + RED_S_MIN - ROUNDING_S) {
@@ -140,12 +146,15 @@ const reportTimes = (
 interface Meeting {
   readonly one: Group;
   readonly other: Group;
-  /** Whether the one yields to the other while it is permissive, and the reverse. */
+  /** Whether `one` yields to `other` during a permissive green, and vice versa. */
   readonly gives: readonly [boolean, boolean];
   readonly cycleS: number;
 }
 
-/** Where a group is green while another is, or has not left yet. */
+/**
+ * Returns an error message if `other` starts or is lit while `one` is lit or has not cleared, or if
+ * `other` starts after `one` loses its protection without amber.
+ */
 const clashOf = (
   { one, other, gives: [gives, isGiven], cycleS }: Meeting,
   ones: readonly Run[],
@@ -157,21 +166,25 @@ const clashOf = (
     const mine = claimsOf(run, one);
     for (const its of others.flatMap(startsOf)) {
       const found = mine.find((claim) => clash(claim, its) && overlap(claim, its, cycleS));
-      if (found) return `is lit or not clear at ${mod(its.fromS, cycleS)} s, when ${other.id} is`;
+      if (found)
+        return `is lit or has not cleared at ${mod(its.fromS, cycleS)} s, when the conflicting group ${other.id} is lit`;
       const turned = run.parts.find(
         (part, k) => part.permissive && run.parts[k - 1]?.permissive === false,
       );
       if (!turned || !clash({ ...turned, permissive: false }, its)) continue;
       const startS = mod(its.fromS - turned.fromS + ROUNDING_S, cycleS);
       if (startS < run.untilS - turned.fromS) {
-        return `loses its protection without amber, when ${other.id} starts`;
+        return `changes from protected to permissive without amber when ${other.id} starts`;
       }
     }
   }
   return undefined;
 };
 
-/** What a group claims of the road: its greens, and the last one until everybody has left. */
+/**
+ * Returns the intervals in which a run occupies the intersection: its greens, with the last one
+ * extended by amber and red clearance.
+ */
 const claimsOf = ({ parts, amberS, isEndless }: Run, { redClearanceS }: Group): Part[] =>
   parts.map((part, k) =>
     k < parts.length - 1 || isEndless
@@ -179,7 +192,7 @@ const claimsOf = ({ parts, amberS, isEndless }: Run, { redClearanceS }: Group): 
       : { ...part, untilS: part.untilS + amberS + redClearanceS },
   );
 
-/** The same, while it is lit: from its red with amber. */
+/** Returns the intervals in which a run is lit, from the start of red-amber to the end of amber. */
 const startsOf = ({ parts, amberS, redAmberS, isEndless }: Run): Part[] =>
   parts.map((part, k) => ({
     ...part,
@@ -187,7 +200,7 @@ const startsOf = ({ parts, amberS, redAmberS, isEndless }: Run): Part[] =>
     untilS: part.untilS + (k === parts.length - 1 && !isEndless ? amberS : 0),
   }));
 
-/** Whether two spans of a cycle have more than a moment in common. */
+/** Returns true if two intervals of a cycle overlap by more than the rounding tolerance. */
 const overlap = (a: Part, b: Part, cycleS: number): boolean =>
   mod(b.fromS - a.fromS, cycleS) < a.untilS - a.fromS - ROUNDING_S ||
   mod(a.fromS - b.fromS, cycleS) < b.untilS - b.fromS - ROUNDING_S;

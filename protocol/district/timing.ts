@@ -1,9 +1,8 @@
 /**
- * The contract that all nodes of a district share: how long things take, and where nodes find each
- * other. Each announcement contains its digest, and nodes with another contract are rejected,
- * because failure detection and elections are correct only when all nodes use the same times.
- *
- * All durations are in milliseconds of a node's monotonic clock.
+ * The cluster configuration (`contract`) that all nodes of a district share: timing parameters and
+ * discovery addresses. Each announcement contains its digest, and nodes with a different
+ * configuration are rejected, because failure detection and elections are correct only if all nodes
+ * use the same timing. All durations are in milliseconds on a node's monotonic clock.
  */
 import type { Problem } from '../assert.ts';
 import { digestOf } from '../digest.ts';
@@ -15,82 +14,82 @@ const duration = (description: string, minimum = 1) =>
 export const timingSchema = Type.Object(
   {
     heartbeatTimeoutMs: duration(
-      'T_hb: a peer that is silent for this long counts as failed. Too low: short pauses cost nodes their membership; too high: dead nodes stay in the view.',
+      'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If too low, short pauses remove nodes from the cluster; if too high, failed nodes stay in the view.',
     ),
     electionTimeoutMs: duration(
-      'T_elect: the longest time that a whole election may take. Too low: a busy district elects no leader; too high: new plans have to wait longer.',
+      'Election timeout (T_elect): maximum duration of a whole election. If too low, a heavily loaded district elects no leader; if too high, new plans are delayed.',
     ),
     beatMs: duration(
-      'Time between two heartbeats. Too low: more traffic; too high: failures are detected later.',
+      'Heartbeat interval. If too low, network traffic increases; if too high, failures are detected later.',
     ),
     suspicionPhi: Type.Number({
       minimum: 1,
       maximum: 16,
       description:
-        'Value of φ at which a peer is suspected (Hayashibara et al., 2004). Too low: false suspicions; too high: late ones.',
+        'Threshold of φ at which a peer is suspected (Hayashibara et al., 2004). If too low, healthy peers are suspected; if too high, failed peers are suspected late.',
     }),
     acceptablePauseMs: duration(
-      'Delay of a heartbeat that causes no suspicion, because processors may be busy. Too low: false suspicions under load; too high: late ones.',
+      'Heartbeat delay that is tolerated without suspicion, to allow for CPU load. If too low, load causes false suspicions; if too high, failed peers are suspected late.',
       0,
     ),
     deviationFloorMs: duration(
-      'Smallest standard deviation that is assumed for the arrival of heartbeats. Too low: on a calm network a short delay causes a suspicion; too high: late suspicions.',
+      'Minimum standard deviation assumed for heartbeat arrival times. If too low, a short delay on a stable network causes a suspicion; if too high, failed peers are suspected late.',
     ),
     probeTimeoutMs: duration(
-      'How long a node waits for the answer to a direct probe, and then to indirect ones. Too low: slow answers are missed; too high: failures are detected later.',
+      'Timeout for a direct probe, and again for the indirect probes. If too low, slow responses are missed; if too high, failures are detected later.',
     ),
     leaderSilenceMs: duration(
-      'How long a leader may be without a majority of the voters before it steps down. Too low: lost heartbeats end its term; too high: a leader that is cut off stays longer.',
+      'Time without contact with a majority of the voters after which a leader steps down. If too low, lost heartbeats end its term; if too high, a partitioned leader remains leader for longer.',
     ),
     placeSpacingMs: duration(
-      'Voters stand for election one after another, this far apart: enough for a round trip, a disk write and a late timer. Too low: candidates compete; too high: elections take longer.',
+      'Delay between the candidacies of successive voters. It must cover a round trip, a disk write and a late timer. If too low, candidates compete; if too high, elections take longer.',
     ),
     announceMs: duration(
-      'Time between two announcements of a settled node. Too low: more traffic; too high: separate groups find each other later.',
+      'Announcement interval of a member. If too low, network traffic increases; if too high, separate clusters discover each other later.',
     ),
     joinAnnounceMs: duration(
-      'Time between two announcements of a node that joins. Too low: more traffic; too high: slower starts.',
+      'Announcement interval of a joining node. If too low, network traffic increases; if too high, nodes start more slowly.',
     ),
     discoveryMs: duration(
-      'How long a node without a group listens before it may found one. Too low: nodes miss each other; too high: a new district starts later.',
+      'Time for which a node listens for an existing cluster before it may bootstrap one. If too low, nodes miss each other; if too high, a new district starts later.',
     ),
     settleMs: duration(
-      'How long a node must be present to become a voter, or absent to be replaced. Too low: short absences change the voters; too high: lost voters are replaced later.',
+      'Time for which a node must be present to become a voter, or a voter must be absent to be replaced. If too low, short absences change the voters; if too high, failed voters are replaced later.',
     ),
     retryMs: duration(
-      'Time until an unanswered request is repeated. Too low: needless repetitions; too high: a lost message costs more time.',
+      'Time after which an unanswered request is retried. If too low, requests are retried needlessly; if too high, a lost message causes a longer delay.',
     ),
     repairMs: duration(
-      'Time until missing log entries are requested again. Too low: needless repetitions; too high: nodes catch up later.',
+      'Time after which missing log entries are requested again. If too low, requests are retried needlessly; if too high, nodes catch up later.',
     ),
     leaseMs: duration(
-      'How long a leader may answer reads after a majority has granted it a lease. Too low: more messages; too high: the next leader waits longer before it answers reads.',
+      'Duration of the read lease that a majority grants to the leader. If too low, more messages are sent; if too high, the next leader waits longer before it serves reads.',
     ),
     clockDriftPpmMax: Type.Integer({
       minimum: 0,
       maximum: 100_000,
       description:
-        'The largest drift of a monotonic clock, in parts per million. Too low: a former leader may still answer reads; too high: a new leader waits longer.',
+        'Maximum drift of a monotonic clock, in parts per million. If too low, a former leader may still serve reads; if too high, a new leader waits longer.',
     }),
     clockBoundMsMax: duration(
-      'How far a node’s clock may be off the group’s time while it still shows green at a shared intersection. Too low: lamps turn red on a slow network; too high: conflicting greens are twice this time farther apart.',
+      'Maximum error of a node’s estimate of the cluster time at which it still shows green at a shared intersection. Conflicting greens are separated by an extra margin of twice this time. If too low, lamps turn red on a slow network; if too high, the margin wastes green time.',
     ),
     rightHorizonMs: duration(
-      'How far ahead a right of way may reach at a shared intersection. Too low: signals stay red while a leader is elected; too high: new districts, and nodes that change groups, show red for this long.',
+      'Maximum time for which rights of way are granted in advance at a shared intersection. If too low, signals stay red during a leader election; if too high, start-up is slow, because new districts and nodes that change clusters show red for this long.',
     ),
     sequenceLeadMs: duration(
-      'How long before the end of a stage the next one is sent to the lamp driver. Too low: a late timer misses the change; too high: stages are decided earlier than necessary.',
+      'Time before the end of a stage at which the next stage is sent to the lamp driver. If too low, a late timer misses the change; if too high, stages are chosen earlier than necessary.',
     ),
     timeSyncMs: duration(
-      'Time between two clock comparisons with the leader, and with the lamp driver. Too low: more traffic; too high: clocks are known less exactly.',
+      'Interval between clock synchronisations with the leader and with the lamp driver. If too low, network traffic increases; if too high, clock estimates are less accurate.',
     ),
-    startUpRedMs: duration('How long all groups show red after a start before the first green.'),
+    startUpRedMs: duration('Duration of all-red after start-up, before the first green.'),
   },
   { additionalProperties: false, title: 'Timing' },
 );
 /**
- * The times that all nodes of a district share. The description of each key says what a lower and a
- * higher value cost.
+ * The timing parameters that all nodes of a district share. Durations are in milliseconds.
+ * `docs/district-file.md` describes each key and the effect of a lower or higher value.
  */
 export type Timing = Static<typeof timingSchema>;
 
@@ -105,14 +104,14 @@ export const discoverySchema = Type.Object(
       minimum: 1,
       maximum: 65535,
       description:
-        'First TCP port that a node tries. If it is taken, the node uses and announces the next free one.',
+        'First TCP port that a node tries. If it is in use, the node uses and announces the next free port.',
     }),
   },
   { additionalProperties: false, title: 'Discovery' },
 );
 /**
- * Where nodes find each other: an IPv4 multicast address, its UDP port, and the first TCP port to
- * try.
+ * The addresses at which nodes discover each other: an IPv4 multicast address, its UDP port, and
+ * the first TCP port to try.
  */
 export type Discovery = Static<typeof discoverySchema>;
 
@@ -121,14 +120,18 @@ export interface Contract {
   readonly discovery: Discovery;
 }
 
-/** The discovery settings of a district file that has none. */
+/** The default discovery settings, which apply to keys that a district file omits. */
 export const discoveryDefault: Discovery = Object.freeze({
   address: '239.255.255.250',
   port: 5007,
   tcpPort: 6000,
 });
 
-/** The default timing, for nodes on one local network. */
+/**
+ * Returns the default timing, which suits nodes on one local network.
+ *
+ * @returns A new object that the caller may modify.
+ */
 export const lan = (): Timing => ({
   heartbeatTimeoutMs: 3000,
   electionTimeoutMs: 5000,
@@ -154,10 +157,12 @@ export const lan = (): Timing => ({
   startUpRedMs: 2000,
 });
 
-/** The timing for nodes on one machine. */
+/** Returns the timing for nodes on a single host, which is the same as `lan()`. */
 export const loopback = (): Timing => lan();
 
-/** Checks the relations between keys that the protocols depend on. Returns every violation. */
+/**
+ * Checks the constraints between timing keys that the protocols depend on. Returns all violations.
+ */
 export const checkTiming = (timing: Timing): Problem[] => {
   const problems: Problem[] = [];
   const demand = (holds: boolean, key: keyof Timing, message: string) => {
@@ -167,17 +172,17 @@ export const checkTiming = (timing: Timing): Problem[] => {
   demand(
     timing.beatMs * 4 <= heartbeatTimeoutMs,
     'beatMs',
-    'at least 4 beats must fit into heartbeatTimeoutMs',
+    'must not exceed a quarter of heartbeatTimeoutMs',
   );
   demand(
     probeTimeoutMs * 2 <= heartbeatTimeoutMs / 2,
     'probeTimeoutMs',
-    'a direct and an indirect probe must fit into half of heartbeatTimeoutMs',
+    'must not exceed a quarter of heartbeatTimeoutMs, so that a direct and an indirect probe fit into half of it',
   );
   demand(
     timing.leaderSilenceMs >= timing.beatMs * 3,
     'leaderSilenceMs',
-    'must be at least 3 × beatMs, or a lost beat costs the office',
+    'must be at least 3 × beatMs, or one lost heartbeat makes the leader step down',
   );
   demand(
     timing.leaderSilenceMs <= heartbeatTimeoutMs,
@@ -187,43 +192,46 @@ export const checkTiming = (timing: Timing): Problem[] => {
   demand(
     timing.placeSpacingMs * 7 + timing.leaderSilenceMs <= electionTimeoutMs,
     'placeSpacingMs',
-    'seven places and a leader’s silence must fit into electionTimeoutMs',
+    '7 × placeSpacingMs + leaderSilenceMs must not exceed electionTimeoutMs',
   );
   demand(
     timing.joinAnnounceMs * 2 <= timing.discoveryMs,
     'joinAnnounceMs',
-    'at least 2 announcements must fit into discoveryMs',
+    'must not exceed half of discoveryMs, so that at least 2 announcements are sent',
   );
   demand(
     timing.leaseMs <= timing.leaderSilenceMs,
     'leaseMs',
-    'must not exceed leaderSilenceMs, or a cut-off leader answers reads longer than it leads',
+    'must not exceed leaderSilenceMs, or a partitioned leader’s read lease outlasts its leadership',
   );
   const electionsMs = heartbeatTimeoutMs + 2 * electionTimeoutMs;
   demand(
     timing.rightHorizonMs >= 2 * electionsMs,
     'rightHorizonMs',
-    `must be at least ${2 * electionsMs}, or the lights stop while a leader is elected`,
+    `must be at least ${2 * electionsMs}, or signals stay red during a leader election`,
   );
   demand(
     (timing.rightHorizonMs * 2 * timing.clockDriftPpmMax) / 1e6 < timing.clockBoundMsMax / 2,
     'clockBoundMsMax',
-    `with rightHorizonMs ${timing.rightHorizonMs}, clocks may drift apart by ${(timing.rightHorizonMs * 2 * timing.clockDriftPpmMax) / 1e6} ms; it must be more than twice that`,
+    `must be more than twice the ${(timing.rightHorizonMs * 2 * timing.clockDriftPpmMax) / 1e6} ms by which clocks may drift apart with rightHorizonMs ${timing.rightHorizonMs}`,
   );
   demand(
     timing.retryMs < timing.leaseMs,
     'retryMs',
-    'must be less than leaseMs, or no round of a lease is repeated before it is worth nothing',
+    'must be less than leaseMs, or a lease round expires before it can be retried',
   );
   return problems;
 };
 
-/** The digest of a contract, 16 hexadecimal digits. Equal digests mean equal contracts. */
+/**
+ * Computes the digest of a cluster configuration, as 16 hexadecimal digits. Nodes compare digests
+ * to check that their configurations are equal.
+ */
 export const contractDigest = (contract: Contract): string => digestOf(contract);
 
 /**
- * The keys in which two contracts differ, with both values, as `timing.beatMs: 320 here, 321
- * there`.
+ * Lists the keys in which two configurations differ, each formatted like `timing.beatMs: 320 here,
+ * 321 there`.
  */
 export const contractDifferences = (here: unknown, there: unknown): string[] => {
   const flat = (value: unknown, prefix = ''): [string, unknown][] =>

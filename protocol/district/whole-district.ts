@@ -1,13 +1,17 @@
 /**
- * The district as the rest of the code uses it, with all defaults filled in. `district.ts` describes
- * the file as users write it. Generated districts get their defaults here too, without validation.
+ * The resolved form of a district, with all defaults filled in, which the rest of the code uses.
+ * `district.ts` describes the file as users write it. Generated districts also get their defaults
+ * here, without validation.
  */
 import type { Border, DistrictFile, Intersection, Link } from './district.ts';
 import { isNumbered, type Numbered, plainIntersection, plainPlan } from './numbers.ts';
 import type { FiledPlan } from './plan.ts';
 import { type Discovery, discoveryDefault, lan, type Timing } from './timing.ts';
 
-/** A district that passed every check, with the defaults filled in. */
+/**
+ * A validated district with all defaults filled in, as returned by `readDistrict` and
+ * `checkDistrict`.
+ */
 export interface District {
   readonly name: string;
   readonly expect?: number;
@@ -16,19 +20,27 @@ export interface District {
   /** Streets to and from other districts. */
   readonly borders?: readonly Border[];
   readonly plans: readonly FiledPlan[];
-  /** Of the hours of plans. Without one they are in the local time of the leader's host. */
+  /**
+   * IANA time zone for the hours of plans. If absent, the local time of the leader's host applies.
+   */
   readonly timeZone?: string;
   /** Dates that count as holidays for plans. */
   readonly holidays?: readonly string[];
-  /** How long people can force a sensor or an input. Read it with `forcedMsMax`. */
+  /**
+   * Maximum time for which an operator can force a sensor or an input, in hours. `forcedMsMax`
+   * applies the default.
+   */
   readonly forcedHoursMax?: number;
   readonly timing: Timing;
   readonly discovery: Discovery;
-  /** What the file numbers and names, if it does. Read it with `numbersOf`. */
+  /**
+   * The intersections and plans with their external numbers and names, if the file specifies any.
+   * Use `numbersOf` to read the numbers.
+   */
   readonly numbered?: Numbered;
 }
 
-/** The district of a file that has passed its check (`check-district.ts`). */
+/** Fills in the defaults of a district file that has passed validation (`check-district.ts`). */
 export const withDefaults = (file: DistrictFile): District => {
   const {
     name,

@@ -1,6 +1,6 @@
 /**
- * The journal: a record of what happened, one JSON object a line. Other programs read it, so its
- * fields must not change.
+ * The journal: an event log with one JSON object per line. Other programs read it, so its fields
+ * must not change.
  */
 
 import { type AlarmChange, alarmFields } from '../alarms.ts';
@@ -9,11 +9,14 @@ import { type Fact, facts } from '../cluster/event.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { type RoadsTold, roadsFields, type TrafficTold, trafficFields } from './traffic-lines.ts';
 
-/** Identifies a message among all messages of its sender. */
+/** Returns the id of a message, which is unique among all messages of its sender. */
 export const messageId = (incarnation: number, counter: number): string =>
   `${incarnation}.${counter}`;
 
-/** Local events without a `fact` line: they have another kind of line, or are of no use to readers. */
+/**
+ * Local events that get no `fact` line, because they have their own line kind or are of no use to
+ * readers.
+ */
 export const UNTOLD: ReadonlySet<string> = new Set([
   'wire.said',
   'wire.repeated',
@@ -29,20 +32,22 @@ export const UNTOLD: ReadonlySet<string> = new Set([
 
 const common = {
   t: Type.Number({
-    description: 'Time in milliseconds since the Unix epoch; in simulations, virtual milliseconds.',
+    description:
+      'Time in milliseconds since the Unix epoch, or virtual milliseconds in a simulation.',
   }),
-  node: Type.String({ description: 'The node that the line is about.' }),
+  node: Type.String({ description: 'The node that the line refers to.' }),
 };
 const text = Type.String();
 const count = Type.Integer({ minimum: 0 });
 const bytes = count;
 const id = Type.String({
-  description:
-    'Id of the message: the incarnation of its sender, a dot, and the counter of the message.',
+  description: 'Message id: the sender’s incarnation and the message counter, separated by a dot.',
 });
 const message = { type: text, peer: text, id, bytes };
 const cause = Type.Optional(
-  Type.String({ description: 'The message that caused this: its sender, a space, its id.' }),
+  Type.String({
+    description: 'The message that caused this line: its sender and its id, separated by a space.',
+  }),
 );
 
 const factSchema = Type.Union(
@@ -51,7 +56,7 @@ const factSchema = Type.Union(
     .map(([type, schema]) => Type.Object({ type: Type.Literal(type), ...schema.properties })),
 );
 
-/** What nodes report about themselves in messages. */
+/** Node status fields that an observer derives from messages. */
 const seenFields = {
   incarnation: Type.Optional(count),
   group: Type.Optional(text),
@@ -59,21 +64,21 @@ const seenFields = {
   term: Type.Optional(count),
   commit: Type.Optional(count),
   phi: Type.Optional(
-    Type.Number({ description: 'φ of the node’s silence, as measured by the observer.' }),
+    Type.Number({ description: 'Suspicion level (φ) of the node, as measured by the observer.' }),
   ),
   stage: Type.Optional(text),
   mode: Type.Optional(text),
   plan: Type.Optional(text),
 };
 const seenSchema = Type.Object(seenFields);
-/** What an observer knows of a node from its messages. */
+/** The status of a node, as an observer derives it from the node's messages. */
 export type Seen = Static<typeof seenSchema>;
 
 export const journalTable = {
   /**
-   * The lamps of the signal groups that a node serves at an intersection. The lamp driver writes a
-   * line at every change, even after the node has died. `node` is the node that serves the
-   * intersection; at a shared intersection it is the intersection's id.
+   * The lamp states of the signal groups that a node serves. The lamp driver writes a line on every
+   * change, even after the node has crashed. `node` is the node that serves the intersection or, at
+   * a shared intersection, the intersection's id.
    */
   lamps: Type.Object({
     ...common,
@@ -81,39 +86,45 @@ export const journalTable = {
     intersection: text,
     nowMs: Type.Optional(
       Type.Number({
-        description: 'Time on the monotonic clock of the lamp driver’s host. In milliseconds.',
+        description: 'Time on the monotonic clock of the lamp driver’s host, in milliseconds.',
       }),
     ),
     lamps: recordOf(lampSchema),
     byOrder: Type.Optional(
-      Type.Boolean({ description: 'Whether they flash or are dark because people ordered it.' }),
+      Type.Boolean({
+        description: 'True if the lamps are flashing or dark because of an operator override.',
+      }),
     ),
   }),
-  /** A fact: something that a machine of the node, or one of its connections, has established. */
+  /** A local event, emitted by one of the node's machines or connections. */
   fact: Type.Object({
     ...common,
     kind: Type.Literal('fact'),
     event: factSchema,
     groupMs: Type.Optional(
       Type.Number({
-        description: 'With `timekeeper.synced`: the group’s time now. In milliseconds.',
+        description: 'Current cluster time, in milliseconds. Only with `timekeeper.synced`.',
       }),
     ),
     cause,
   }),
   /** A message was received and accepted. */
   heard: Type.Object({ ...common, kind: Type.Literal('heard'), ...message }),
-  /**
-   * A message was received again and dropped. At most 20 of these lines are written in a second.
-   */
+  /** A duplicate message was received and dropped. At most 20 such lines are written per second. */
   repeated: Type.Object({ ...common, kind: Type.Literal('repeated'), ...message }),
-  /** A message was sent. `peer` is `all` for multicast, and `HOST:PORT` where no node is known. */
+  /**
+   * A message was sent. `peer` is `all` for multicast, or `HOST:PORT` if the recipient is not a
+   * known node.
+   */
   said: Type.Object({
     ...common,
     kind: Type.Literal('said'),
     ...message,
     contents: Type.Optional(
-      Type.Object({}, { description: 'Content of the message, if the journal includes contents.' }),
+      Type.Object(
+        {},
+        { description: 'Content of the message, if the journal is configured to include it.' },
+      ),
     ),
     cause,
   }),
@@ -123,13 +134,14 @@ export const journalTable = {
     kind: Type.Literal('state'),
     machine: text,
     value: Type.Unknown({
-      description: 'The state: a name, or an object with the value of each region.',
+      description: 'The state value: a state name, or an object with the state of each region.',
     }),
     cause,
   }),
   /**
-   * Something from outside was rejected: a message, a contract or a description. A reason is
-   * written at most once a second; its next line says how often it came meanwhile.
+   * A message, a cluster configuration or an intersection description was rejected. Each reason is
+   * logged at most once per second; the next line for that reason reports how many occurrences were
+   * suppressed.
    */
   refused: Type.Object({
     ...common,
@@ -144,13 +156,13 @@ export const journalTable = {
     peer: Type.Optional(text),
   }),
   /**
-   * Something that an operator should know. With the node `city`, it is a deliberate fault, of a
-   * simulation or from the page of `greenwave up`, such as `cut n1 → n2`.
+   * An error or warning for operators. If `node` is `city`, the line records a fault injected by a
+   * simulation or from the web UI of `greenwave up`, such as `cut n1 → n2`.
    */
   error: Type.Object({ ...common, kind: Type.Literal('error'), message: text }),
   /**
-   * The node's list of standing alarms has changed: something is wrong (`raised`), an operator knows
-   * of it (`acknowledged`, with `by`), or it is over (`ended`).
+   * One of the node's alarms was `raised`, was `acknowledged` by the operator in `by`, or has
+   * `ended`.
    */
   alarm: Type.Object({
     ...common,
@@ -160,8 +172,7 @@ export const journalTable = {
     by: Type.Optional(text),
   }),
   /**
-   * `greenwave up` started the process of a node or saw it end, or a signal stopped or continued
-   * it.
+   * A node process under `greenwave up` started or exited, or was stopped or continued by a signal.
    */
   process: Type.Object({
     ...common,
@@ -171,29 +182,29 @@ export const journalTable = {
     how: Type.Optional(text),
   }),
   /**
-   * What `greenwave watch` knows of a node from its messages: it is `there`, or `gone` from the
-   * view.
+   * The status of a node, as `greenwave watch` derives it from messages. The node is either in the
+   * membership view (`there`) or has left it (`gone`).
    */
   seen: Type.Object({
     ...common,
     kind: Type.Literal('seen'),
-    by: Type.String({ description: 'The observer that knows this from messages.' }),
+    by: Type.String({ description: 'The observer that derived this status from messages.' }),
     standing: Type.Enum(['there', 'gone']),
     ...seenFields,
   }),
   /**
-   * The roads of the simulated traffic, once, before the first `traffic` line. The node is
-   * `traffic`.
+   * The road network of the simulated traffic. Written once, before the first `traffic` line, with
+   * `node` set to `traffic`.
    */
   roads: Type.Object({ ...common, kind: Type.Literal('roads'), ...roadsFields }),
   /**
-   * A second of simulated traffic, or a step of SUMO under `greenwave up --sumo`. Beyond 1000
-   * vehicles, only every second line has `vehicles`; beyond 2000, every third.
+   * One second of simulated traffic, or one SUMO step under `greenwave up --sumo`. Above 1000
+   * vehicles, only every second line includes `vehicles`; above 2000, every third.
    */
   traffic: Type.Object({ ...common, kind: Type.Literal('traffic'), ...trafficFields }),
   /**
-   * The last line of `greenwave up`. `findings` lists what was unsafe, and `traffic` sums up the
-   * traffic.
+   * The last line of `greenwave up`. `findings` lists the safety violations, and `traffic`
+   * summarises the traffic.
    */
   summary: Type.Object({
     ...common,
@@ -208,7 +219,10 @@ export const journalSchema = Type.Union(Object.values(journalTable), { title: 'J
 type Common = { t: number; node: string };
 type Carried = { type: string; peer: string; id: string; bytes: number };
 type Caused = { cause?: string };
-/** A line as Greenwave writes it. */
+/**
+ * One line of the journal, discriminated by `kind`. `t` is the time in milliseconds, and `node` is
+ * the node that the line refers to. `docs/journal.md` describes each kind.
+ */
 export type JournalLine = Common &
   (
     | {

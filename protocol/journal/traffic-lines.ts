@@ -1,17 +1,17 @@
 /**
- * The journal's lines about traffic: the roads once, then the position of each vehicle, one line a
- * second. Positions are in one flat list of numbers, about 14 bytes for each vehicle, because a
- * line with a thousand vehicles has to stay small.
+ * Journal lines for simulated traffic: the road network once, then the positions of all vehicles
+ * once per second. Positions are stored in a flat array of numbers, about 14 bytes per vehicle, so
+ * that a line with a thousand vehicles stays small.
  *
- * Rejected: speeds in the line, because a page that extrapolates would draw vehicles beyond the end
- * of a queue and back; and a stream beside the journal, which could not be replayed or saved with
- * it.
+ * Rejected alternatives: including speeds, because a web UI that extrapolates would draw vehicles
+ * past the end of a queue and then move them back; and a separate stream, which could not be saved
+ * or replayed with the journal.
  */
 import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0 });
 
-/** The numbers for each vehicle in `vehicles`: id, lane, and position in decimetres. */
+/** Number of array elements per vehicle in `vehicles`: id, lane, and position in decimetres. */
 export const VEHICLE_NUMBERS = 3;
 
 export const roadSchema = Type.Object(
@@ -30,12 +30,12 @@ export const roadSchema = Type.Object(
     towards: Type.Optional(
       Type.Tuple([Type.Number(), Type.Number()], {
         description:
-          'At the edge of the district: unit vector from the intersection outwards, with north upwards.',
+          'For a road at the edge of the district: the unit vector that points outwards from the intersection, with north up.',
       }),
     ),
-    lengthM: Type.Number({ description: 'Length from stop line to stop line. In metres.' }),
+    lengthM: Type.Number({ description: 'Length from stop line to stop line, in metres.' }),
     lanes: Type.Array(count, {
-      description: 'Numbers of the lanes, from the middle of the street to the kerb.',
+      description: 'Lane numbers, from the centre of the street to the kerb.',
     }),
   },
   { additionalProperties: false, title: 'Road' },
@@ -44,26 +44,36 @@ export type RoadTold = Static<typeof roadSchema>;
 
 export const roadsFields = {
   ordinaryPerHour: Type.Number({
-    description: 'Demand that the district can serve. In vehicles an hour.',
+    description: 'Demand that the district can serve, in vehicles per hour.',
   }),
   roads: Type.Array(roadSchema),
 };
 
 export const trafficFields = {
   perHour: Type.Number({
-    description: 'Demand: vehicles that want to enter the district in an hour.',
+    description: 'Current demand to enter the district, in vehicles per hour.',
   }),
-  inside: Type.Integer({ minimum: 0, description: 'Vehicles on the district’s roads.' }),
-  queue: Type.Integer({ minimum: 0, description: 'How many of these stand still.' }),
+  inside: Type.Integer({ minimum: 0, description: 'Number of vehicles on the district’s roads.' }),
+  queue: Type.Integer({
+    minimum: 0,
+    description: 'Number of stopped vehicles on the district’s roads.',
+  }),
   outside: Type.Integer({
     minimum: 0,
-    description: 'Vehicles that wait outside because the first road is full.',
+    description:
+      'Number of vehicles waiting outside the district because their first road is full.',
   }),
-  came: Type.Integer({ minimum: 0, description: 'Since the model began.' }),
-  left: Type.Integer({ minimum: 0, description: 'Since the model began.' }),
+  came: Type.Integer({
+    minimum: 0,
+    description: 'Number of vehicles that have arrived since the simulation started.',
+  }),
+  left: Type.Integer({
+    minimum: 0,
+    description: 'Number of vehicles that have left the district since the simulation started.',
+  }),
   delayS: Type.Optional(
     Type.Number({
-      description: 'Average delay of the vehicles that left in the last five minutes. In seconds.',
+      description: 'Average delay of the vehicles that left in the last five minutes, in seconds.',
     }),
   ),
   vehicles: Type.Optional(
