@@ -1,8 +1,8 @@
 /**
- * Puts what people ordered in the place of the cabinet's inputs. To the machines a forced input is an
- * input like any other, so they need not know of the order, and every rule for inputs holds.
+ * Applies operator overrides to the cabinet's inputs. The machines receive a forced input like any
+ * other input, so they need no special handling for overrides, and all input rules still apply.
  *
- * An input that is no longer forced counts as the cabinet has it by then. A push button that is
+ * When an override ends, the input reverts to the cabinet's current value. A push button that is
  * forced on is pressed again after each green.
  */
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
@@ -15,9 +15,9 @@ const KINDS = ['preempt', 'call'] as const;
 
 export class CabinetInputs {
   readonly #deliver: (input: Input) => void;
-  /** Groups that the cabinet's own contacts preempt. */
+  /** Signal groups whose physical preemption input is active. */
   #preempting: ReadonlySet<string> = new Set();
-  /** By `preempt:GROUP` and `call:GROUP`: to what people forced it. */
+  /** The forced value of each overridden input, keyed by `preempt:GROUP` or `call:GROUP`. */
   #forced: ReadonlyMap<string, boolean> = new Map();
   #lamps: Lamps = {};
 
@@ -25,7 +25,7 @@ export class CabinetInputs {
     this.#deliver = deliver;
   }
 
-  /** The cabinet reports an input. */
+  /** Records an input change from the cabinet, and forwards it unless the input is overridden. */
   set(input: Input): void {
     const { group, active } = input;
     if (input.input === 'preempt') {
@@ -35,7 +35,7 @@ export class CabinetInputs {
     if (!this.#forced.has(`${input.input}:${group}`)) this.#deliver(input);
   }
 
-  /** These orders stand from now on. */
+  /** Replaces the active overrides and emits the resulting input changes. */
   order(orders: readonly Order[]): void {
     const before = this.#forced;
     this.#forced = new Map(
@@ -47,12 +47,18 @@ export class CabinetInputs {
     }
   }
 
-  /** The connection is new: what is forced on is reported again, as the cabinet does with its own. */
+  /**
+   * Re-emits the inputs that are forced on. Called after a reconnect, when the cabinet also reports
+   * its active inputs again.
+   */
   repeat(): void {
     for (const [name, on] of this.#forced) if (on) this.#tell(name, true);
   }
 
-  /** The cabinet is gone. When it is back, it reports the inputs that are set. */
+  /**
+   * Clears the physical inputs after a disconnect. The cabinet reports its active inputs again when
+   * it reconnects.
+   */
   forget(): void {
     this.#preempting = new Set();
   }
@@ -74,7 +80,7 @@ export class CabinetInputs {
 
   #tell(name: string, active: boolean): void {
     const input = KINDS.find((kind) => name.startsWith(`${kind}:`));
-    // A button that is let go says nothing.
+    // Releasing a push button does not produce an event.
     if (!input || (input === 'call' && !active)) return;
     this.#deliver({ input, group: name.slice(input.length + 1), active });
   }

@@ -1,14 +1,15 @@
 /**
- * Connects a node to the lamp driver of its intersection. The driver is a process of its own, and
- * the caller provides the connection.
+ * Connects a node to the lamp driver of its intersection. The driver is a separate process, and the
+ * caller provides the connection.
  *
- * The node learns that the driver is ready only after `membership.settled`, when no other node
- * answers to the same id; until then it sends no commands. Otherwise a copy of a running node, with
- * a later incarnation, would take the lamps from the running node and only then notice that it is
- * the copy. The price is half a second at every start.
+ * The machines receive `lamps.ready` only after `membership.settled`, which confirms that no other
+ * node uses the same id. Until then the node sends no commands. Otherwise a duplicate of a running
+ * node, with a newer incarnation, would take over the lamps before detecting that it is a
+ * duplicate. This delays every start by half a second.
  *
- * Rejected: a driver inside the node's program as the normal case, because it would end with the
- * node. Benches, and controllers with a safety check of their own, may still provide one.
+ * Rejected alternative: running the driver inside the node's process by default, because the driver
+ * would exit with the node. Test benches, and controllers with their own safety monitor, may still
+ * provide an in-process driver.
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../machines/node.ts';
@@ -17,56 +18,80 @@ import type { BusEvent, Fact, Flash, Only, Show } from '../protocol/cluster/even
 import type { Deliver } from './bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 
-/** The callbacks of a lamp driver. */
+/**
+ * The callbacks through which a lamp driver connection reports to its node. See {@link OpenLamps}.
+ */
 export interface LampHandlers {
   /**
-   * The driver is connected, and its clock is known to within `boundMs`. Called again when that
-   * bound changes.
+   * Reports that the driver is connected. Call it again whenever the clock error bound changes.
+   *
+   * @param clockSync `boundMs` is the maximum error of the node's estimate of the driver's clock.
    */
   ready(known: { boundMs: number }): void;
   /**
-   * The connection to the driver is lost. Nothing is commanded until `ready`. Pass `code` if the
-   * driver has a different description of the intersection.
+   * Reports that the connection to the driver was lost. The node sends no commands until the next
+   * `ready` call.
+   *
+   * @param reason A human-readable explanation.
+   * @param code Set if the driver has a different description of the intersection.
    */
   lost(reason: string, code?: 'descriptionMismatch'): void;
   /**
-   * What all groups show: once when the driver is ready, and at every change. A node starts no
-   * sequence before it knows this.
+   * Reports the lamp state of all signal groups. Call it once when the driver is ready, and then on
+   * every change. The node does not start a sequence before the first call.
    */
   shown(lamps: Lamps): void;
   /**
-   * An input of the cabinet was set or cleared. Inputs that are set are reported again after each
-   * connection.
+   * Reports that a cabinet input was set or cleared. Report all active inputs again after each
+   * reconnect.
    */
   input(input: Omit<Only<Fact, 'lamps.input'>, 'type'>): void;
-  /** The driver rejected a command. Pass `code` if it is latched, so that the node raises an alarm. */
+  /**
+   * Reports that the driver rejected a command.
+   *
+   * @param reason A human-readable explanation.
+   * @param code Set if the driver is latched, so that the node raises an alarm.
+   */
   refused(reason: string, code?: 'latched'): void;
-  /** The driver follows the sequence with this ticket from now on. */
+  /** Reports that the driver has accepted the sequence with this ticket and is now executing it. */
   accepted(ticket: number): void;
-  /** The driver knows a later incarnation of this node, `by`, and rejects this one. */
+  /**
+   * Reports that this node has been superseded: the driver has seen a newer incarnation and rejects
+   * the current one.
+   *
+   * @param by The newer incarnation.
+   */
   outlived(by: number): void;
 }
 
-/** A node's connection to its lamp driver. */
+/** A node's connection to its lamp driver, as returned by {@link OpenLamps}. */
 export interface LampPort {
   /**
-   * Sends a sequence. Instants are on the node's clock. If the driver's clock is known less exactly
-   * than `boundMs`, nothing is sent and `ready` is called with the present bound.
+   * Sends a lamp sequence to the driver. All timestamps refer to the node's clock. If the error
+   * bound of the driver's clock exceeds `sequence.boundMs`, the port sends nothing and calls
+   * `ready` with the current bound.
    */
   show(sequence: Omit<Show, 'type'>): void;
   /**
-   * Ends every green, then flashes or turns dark, because people ordered it. A port without it stays
-   * at red or flashes as it does without commands.
+   * Executes an operator override: ends every green, then switches the lamps to flashing or dark.
+   * If a port omits this method, the lamps stay red or flash, as they do when no commands arrive.
    */
   flash?(order: Flash & Pick<Show, 'ticket' | 'boundMs'>): void;
-  /** A clean stop: the driver continues the accepted sequence to its end. */
+  /**
+   * Releases the lamps during a graceful stop. The driver runs the accepted sequence to its end.
+   */
   leave(): void;
+  /** Closes the connection. */
   close(): void;
 }
 
 /**
- * Connects to the lamp driver of an intersection, for this incarnation of the node. Calls no
- * handler before it has returned.
+ * Connects one incarnation of a node to the lamp driver of its intersection. The function must not
+ * call a handler before it returns.
+ *
+ * @param identity The node's id and incarnation, and the id and digest of its intersection.
+ * @param handlers The callbacks through which the driver reports to the node.
+ * @returns The connection through which the node sends commands.
  */
 export type OpenLamps = (
   who: { node: string; intersection: string; incarnation: number; digest: string },
@@ -95,8 +120,8 @@ export const lampsActor = (
       digest: digestOf(intersection),
     };
     /**
-     * Connecting earlier would let a copy of a node fence off the running one, whose incarnation is
-     * earlier.
+     * True once no other node is known to use this id. Commanding the lamps earlier would let a
+     * duplicate node fence off the running node, whose incarnation is older.
      */
     let isSure = false;
     let ready: { boundMs: number } | undefined;
@@ -132,8 +157,8 @@ export const lampsActor = (
           tellReady();
         }
         if (event.type === 'orders.changed') inputs.order(event.orders);
-        // A node that has commanded nothing has nothing to leave; and a copy would end the control
-        // of the running node.
+        // Before `membership.settled` the node has sent no commands, and a duplicate node must not
+        // release the lamps that the running node controls.
         if (event.type === 'lamps.leave' && isSure) port.leave();
         if (event.type !== 'lamps.show') return;
         const { flash, ticket, boundMs } = event;
@@ -144,7 +169,7 @@ export const lampsActor = (
         if (flash) port.flash?.({ ...flash, ...word });
         else port.show(event);
       } catch (error) {
-        // XState cleans up after actors that stop, but not after those that fail.
+        // XState runs the cleanup function when an actor stops, but not when it throws.
         port.close();
         throw error;
       }

@@ -3,7 +3,7 @@ import type { Emitted } from '../protocol/cluster/event.ts';
 import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
-/** The timeout for a graceful stop. */
+/** Timeout for a graceful stop. */
 const STOP_MS_MAX = 1500;
 
 export const createLifecycle = (
@@ -13,7 +13,7 @@ export const createLifecycle = (
   const { clock, store } = options;
   const { supervisor } = wiring;
 
-  /** Callbacks that run once the node has left its cluster. */
+  /** Callbacks that run after the node has left its cluster. */
   const onLeft: (() => void)[] = [];
   supervisor.system.get('membership')?.subscribe({
     next: ({ value }: { readonly value: unknown }) => {

@@ -1,4 +1,4 @@
-/** The public types of a node: the options that it is created with, and its interface. */
+/** The public types of a node: its options and its interface. */
 import type { InspectionEvent } from 'xstate';
 import type { concerns } from '../machines/node.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
@@ -19,69 +19,95 @@ import type { OpenSensors } from './sensors.ts';
 import type { Store } from './storage.ts';
 import type { RejectionLog } from './wire/rejection-log.ts';
 
-/** Everything through which a node touches the outside world. */
+/**
+ * Options for `createNode`. The caller provides all of the node's I/O: network, store, lamps,
+ * sensors and clocks.
+ */
 export interface NodeOptions {
-  /** The node's name, unique in its district. */
+  /**
+   * The node's id, which must be unique in its district. Unless the node is an observer, the
+   * district must assign it to an intersection.
+   */
   readonly id: string;
+  /** The district that the node belongs to, as returned by `readDistrict`. */
   readonly district: District;
+  /** The network transport, such as `udpTcp`. */
   readonly transport: Transport;
+  /** The open store for the node's vote and log. The node closes it when it stops. */
   readonly store: Store;
   /** Connects to the lamp driver of the node's intersection. */
   readonly lamps: OpenLamps;
   /**
-   * Connects to the sensors of the node's intersection. Without sensors the intersection runs by
+   * Connects to the sensors of the node's intersection. Without sensors, the intersection follows
    * its plan.
    */
   readonly sensors?: OpenSensors;
+  /** The monotonic clock for timers and event timestamps. Defaults to `realClock`. */
   readonly clock?: Clock;
   /**
-   * Reports that the host was suspended and its clock stood still. Without it, the node assumes
-   * that this never happens.
+   * Detects host suspensions, during which the monotonic clock does not advance. If omitted, the
+   * node assumes that the host is never suspended.
    */
   readonly suspension?: WatchSuspension;
   /**
-   * Milliseconds since the Unix epoch, for journals and message headers. The only decision that
-   * depends on it is which plan is due at this hour.
+   * Returns the wall-clock time in milliseconds since the Unix epoch, for journals and message
+   * headers. The only control decision that depends on it is the choice of plan by timetable.
+   * Defaults to `Date.now`.
    */
   readonly wall?: () => number;
   /**
-   * Minutes since midnight, for plans with hours of the day. By default the time in the district's
-   * time zone, or in the host's where the district names none.
+   * Returns the minutes since midnight, for timetables. Defaults to the local time in the
+   * district's time zone, or in the host's time zone if the district specifies none.
    */
   readonly minute?: () => number;
+  /** Receives each line of the node's journal. If omitted, no journal is written. */
   readonly journal?: (line: JournalLine) => void;
-  /** Whether the journal includes the content of messages. */
+  /** Whether the journal includes message payloads. Defaults to false. */
   readonly hasContents?: boolean;
+  /** Receives the XState inspection events of all the node's actors. */
   readonly inspect?: (event: InspectionEvent) => void;
-  /** Measures how long each event of the bus takes. */
+  /** Hooks for measuring the processing time of each bus event. */
   readonly stopwatch?: Stopwatch | undefined;
   /**
-   * Called when a part of the node failed. Its lamps end in red, and the node does nothing more.
+   * Failure callback: called when one of the node's actors fails. The lamps end in red, and the
+   * node stops all activity.
    */
   readonly failed?: (reason: string) => void;
   /**
-   * Turns bytes into messages. A simulation that sends the same bytes to hundreds of nodes can
+   * Replaces the message decoder. A simulation that sends the same bytes to hundreds of nodes can
    * decode them once and share the frozen result.
    */
   readonly decode?: typeof decode;
   /**
-   * With keys, outgoing messages are authenticated and all others are rejected. The transport needs
-   * the same keys for its connections.
+   * The message authenticator. If set, the node authenticates outgoing messages and rejects
+   * incoming messages that fail verification. The transport needs the same keys for its
+   * connections.
    */
   readonly seal?: Seal | undefined;
   /**
-   * The node has left its group for another. The caller must end it and start it again on the same
-   * store.
+   * Cluster change callback: called when the node leaves its cluster to merge into another one. The
+   * caller must stop the node and create a new one on the same store.
+   *
+   * @param group The id of the new cluster.
    */
   readonly yielded?: (group: string) => void;
   /**
-   * Other nodes know a later incarnation of this node, `by`, and no other node answers to its id.
-   * The caller must end the node and start it again with an incarnation above `by`.
+   * Called when the node has been superseded: peers have seen a newer incarnation of it, and no
+   * other running node uses its id. The caller must stop the node and create a new one with an
+   * incarnation greater than `by`.
+   *
+   * @param by The newer incarnation.
    */
   readonly outlived?: (by: number) => void;
-  /** How often this process has already restarted for that reason. */
+  /**
+   * Restart count: how many times this process has already restarted the node because it was
+   * superseded (see `outlived`). Defaults to 0.
+   */
   readonly outbids?: number;
-  /** Whether the node only observes: it follows the group without taking part. */
+  /**
+   * If true, the node is an observer: it follows the cluster's state without being a member.
+   * Defaults to false.
+   */
   readonly isObserver?: boolean;
   /** @deprecated Has no effect: every node forecasts its signals. */
   readonly foresight?: unknown;
@@ -90,7 +116,10 @@ export interface NodeOptions {
 /** Receives every event on a node's bus, with the name of the actor that emitted it. */
 export type BusListener = (event: Emitted & { at: number }, by?: string) => void;
 
-/** What a survey requests in addition to each node's signal status. */
+/**
+ * Selects the data that {@link GreenwaveNode.survey} requests in addition to each node's signal
+ * status.
+ */
 export interface SurveyOptions {
   /** Requests active alarms and operator orders, which arrive as `node.alarms` events. */
   readonly alarms?: boolean;
@@ -98,34 +127,53 @@ export interface SurveyOptions {
   readonly forecasts?: boolean;
 }
 
-/** A node. After `stop` or `kill` it cannot be started again. */
+/**
+ * A traffic signal node, as returned by `createNode`. A node cannot be restarted after `stop` or
+ * `kill`; create a new one instead.
+ */
 export interface GreenwaveNode {
+  /** The node's id. */
   readonly id: string;
+  /** Starts the machines and opens the transport and the lamp and sensor connections. */
   start(): void;
   /**
-   * Says goodbye, transfers leadership and leaves the lamps to end in red. Then everything ends.
+   * Stops the node gracefully: notifies its peers, transfers leadership, and lets the lamps finish
+   * their sequence and end in red.
+   *
+   * @returns A promise that resolves when the node has stopped and its store is closed.
    */
   stop(): Promise<void>;
-  /** Ends everything at once without a message, as a killed process does. */
+  /** Stops the node immediately without notifying its peers, as if its process had been killed. */
   kill(): void;
-  /** The snapshot of one machine, or undefined when it does not run. */
+  /**
+   * Returns the snapshot of one of the node's machines, or undefined if the machine is not running.
+   *
+   * @param concern The name of the machine, such as `election`.
+   */
   stateOf(concern: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
   /**
-   * Proposes `command` for the log. Resolves when the leader has appended or rejected it. That is
-   * not yet a commit, and the answer can be lost together with the leader: watch
-   * `replica.committed` for what is committed.
+   * Proposes a command for the replicated log. An appended command is not yet committed: watch for
+   * `replica.committed` events to observe commits.
+   *
+   * @param command The command to append.
+   * @returns A promise that resolves when the leader has appended or rejected the command. The
+   * response can be lost if the leader fails, so apply a timeout.
    */
   propose(command: Command): Promise<Answer>;
   /**
-   * Reads the committed state under the leader's lease. Other nodes reject the read and name the
-   * leader. A later read never returns an earlier state, whichever node answers.
+   * Reads the committed state under the leader's lease. A node that is not the leader rejects the
+   * read and identifies the leader. Reads are monotonic across all nodes: a later read never
+   * returns an earlier state.
+   *
+   * @returns The state and its log index, or the reasons for the rejection.
    */
   read(): Promise<Reading>;
   /**
-   * Requests the signal status of all nodes and subscribes to its changes. The responses arrive as
-   * `phases.tell` events; see `watch`. The request can be lost, so repeat it.
+   * Requests the signal status of all nodes and subscribes to status changes. The responses arrive
+   * as `phases.tell` events; see `watch`. The request can be lost, so repeat it periodically.
    *
-   * @param forMs How long the subscription lasts.
+   * @param forMs The duration of the subscription.
+   * @param options Additional data to request.
    * @example
    * node.survey(60_000, { forecasts: true });
    */
@@ -133,29 +181,45 @@ export interface GreenwaveNode {
   /** @deprecated Use `survey(forMs, { alarms, forecasts })`. */
   survey(forMs: number, alarms?: boolean, forecasts?: boolean): void;
   /**
-   * When the signal groups of this node turn green, and when their greens end; null while its lamps
-   * follow nothing that is known ahead.
+   * Forecasts when each signal group of this node turns green and when its green ends.
+   *
+   * @returns One forecast per signal group, or null while the lamps are not following a predictable
+   * sequence.
    */
   forecast(): GroupForecast[] | null;
   /**
-   * Calls `heard` for every fact and request on the node's bus, with the name of the actor that
-   * emitted it.
+   * Subscribes to all events on the node's bus.
+   *
+   * @param listener Called with each event and the name of the actor that emitted it.
+   * @example
+   * node.watch((event) => {
+   *   if (event.type === 'election.elected') console.log(event.leader);
+   * });
    */
   watch(heard: BusListener): void;
   /**
-   * Tells all nodes that `by` sees to what is wrong with an intersection, a sensor or a node. Watch
-   * `node.alarms` for the answers, and repeat it until there is one.
+   * Acknowledges the active alarms of an intersection, a sensor or a node, on all nodes. The
+   * responses arrive as `node.alarms` events. Repeat the call until one arrives.
+   *
+   * @param about The id of the intersection, sensor or node.
+   * @param by The name of the acknowledging operator.
    */
   acknowledge(about: string, by: string): void;
-  /** Tells all nodes of vehicles on their way from another district. */
+  /** Sends all nodes a forecast of vehicles that are approaching from another district. */
   tell(forecast: Forecast): void;
-  /** What is wrong now. A caller may add what only it can see, such as a broken disk. */
+  /**
+   * The node's active alarms. `standing` lists them. With `raise` and `end`, the caller can raise
+   * and clear alarms for faults that the node cannot detect, such as a failed disk.
+   */
   readonly alarms: Pick<AlarmWatch, 'standing' | 'raise' | 'end'>;
-  /** How many messages were rejected, by reason and source. */
+  /** Returns the number of rejected messages by reason (`why`) and source. */
   rejections(): ReturnType<RejectionLog['counts']>;
 }
 
-/** The state after all entries up to `index`, or the reason why it cannot be read. */
+/**
+ * The result of {@link GreenwaveNode.read}: either the replicated state after applying all log
+ * entries up to `index`, or the reasons why the read was rejected.
+ */
 export type Reading =
   | { readonly state: State; readonly index: number }
   | Pick<Answer, 'problems' | 'transient'>;

@@ -36,7 +36,10 @@ const routingTable = routingTableOf(concerns, {
   wire: wireEvents,
 });
 
-/** Whether a message affects cluster time or a lease, and so depends on the local clock. */
+/**
+ * Returns true if a message affects cluster time or a lease, and therefore depends on the local
+ * clock.
+ */
 const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
   type.startsWith('timekeeper.') || type.startsWith('lease.');
 
@@ -55,9 +58,12 @@ const createTimeOfDay = ({ district, wall, minute }: ResolvedNodeOptions) => {
 export class NodeWiring {
   /** The root actor. It is created here and started by the node's lifecycle. */
   readonly supervisor: Actor<typeof nodeMachine>;
-  /** Detects suspensions of the host. It is set while the node runs. */
+  /** The detector for host suspensions. Only set while the node is running. */
   suspension: Suspension | undefined;
-  /** Counts rejected messages. The network actor provides the function when it starts. */
+  /**
+   * Returns the counts of rejected messages. The network actor provides this function when it
+   * starts.
+   */
   rejections: GreenwaveNode['rejections'] = () => [];
   readonly #options: ResolvedNodeOptions;
   readonly #listeners: BusListener[] = [];

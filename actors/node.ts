@@ -38,16 +38,19 @@ export const createNode = (
 const validate = ({ id, district, isObserver }: NodeOptions): Problem[] => {
   const problems: Problem[] = [];
   if (id === ALL || id.length === 0 || id.length > 64) {
-    problems.push({ path: ['id'], message: `${JSON.stringify(id)} cannot be a node's id` });
+    problems.push({ path: ['id'], message: `${JSON.stringify(id)} is not a valid node id` });
   }
   if (!isObserver && !intersectionOf(district, id)) {
-    const message = `no intersection of ${district.name} names ${id} as node`;
+    const message = `no intersection of ${district.name} is assigned to node ${id}`;
     problems.push({ path: ['id'], message });
   }
   return problems;
 };
 
-/** Listeners run in the order in which they are added, so the order here determines the journal's. */
+/**
+ * Wires up the parts of a node. Bus listeners run in registration order, so the order of these
+ * calls determines the order of journal lines.
+ */
 const compose = (options: ResolvedNodeOptions, machines: NodeMachines): GreenwaveNode => {
   const trace = options.journal && new Trace();
   const wiring = new NodeWiring(options, machines, trace);

@@ -1,20 +1,24 @@
 /**
- * Sends requests from outside to the machines of a node and matches the answers by ticket, because
- * answers may come late and in any order.
+ * Sends external requests to a node's machines. Responses are matched to requests by ticket number,
+ * because they may arrive late and out of order.
  */
 import type { Ask, AskRead, Emitted, Fact, Only } from '../protocol/cluster/event.ts';
 
-/** The result of a request: the index in the log, or why it was rejected. */
+/**
+ * The response to a proposal. On success, `problems` is empty and `index` is the position of the
+ * command in the log. Otherwise `problems` lists the reasons for the rejection, and `transient` is
+ * true if a retry may succeed.
+ */
 export type Answer = Pick<Only<Fact, 'replica.answered'>, 'index' | 'problems' | 'transient'>;
 
 type Asking = Omit<Ask, 'owner' | 'ticket'> | Omit<AskRead, 'owner' | 'ticket'>;
 
-/** The owner of requests that come from outside the machines. */
+/** The `owner` value of requests that originate outside the machines. */
 const OPERATOR = 'operator';
 
 export class RequestClient {
   readonly #send: (request: Ask | AskRead) => void;
-  /** The callbacks of open requests, by ticket. */
+  /** The callbacks of pending requests, keyed by ticket number. */
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #tickets = 0;
 
@@ -22,7 +26,10 @@ export class RequestClient {
     this.#send = send;
   }
 
-  /** The promise never resolves when the answer is lost with a leader. */
+  /**
+   * Sends a request and resolves with its response. The promise never settles if the response is
+   * lost in a leader failure.
+   */
   ask(request: Asking): Promise<Answer> {
     const ticket = ++this.#tickets;
     return new Promise((resolve) => {
@@ -31,7 +38,7 @@ export class RequestClient {
     });
   }
 
-  /** Takes every event of the node's bus and picks out the answers. */
+  /** Resolves the matching pending request if a bus event is a response. */
   takeAnswer = (event: Emitted): void => {
     if (event.type !== 'replica.answered' && event.type !== 'lease.answered') return;
     if (event.owner !== OPERATOR) return;

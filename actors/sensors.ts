@@ -1,11 +1,11 @@
 /**
  * Connects a node to the sensors of its intersection: loops, cameras, radar, or vehicles that
- * report their position. The caller provides the connection. All readings of one step reach the
- * machines as one fact, `sensors.read`. A node without sensors runs its stages without knowledge of
- * the traffic.
+ * report their position. The caller provides the connection. All readings of one sampling step
+ * reach the machines as a single `sensors.read` event. A node without sensors runs its stages
+ * without traffic data.
  *
- * Rejected: readings over the connection to the lamp driver, because the driver, which is the last
- * safety check, must not depend on them.
+ * Rejected alternative: sending readings over the lamp driver connection. The driver is the last
+ * safety check and must not depend on sensors.
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../machines/node.ts';
@@ -13,22 +13,32 @@ import type { Read } from '../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
 
-/** Called once a step with the readings of all sensors of the intersection. */
+/**
+ * Receives the readings of all sensors of an intersection, once per sampling step.
+ *
+ * @param frame The readings of one step.
+ */
 export type HearSensors = (read: Read) => void;
 
-/** A node's connection to its sensors. */
+/** A node's connection to its sensors, as returned by {@link OpenSensors}. */
 export interface SensorPort {
-  /** Ends the connection. No reading arrives afterwards. */
+  /** Closes the connection. No readings are delivered afterwards. */
   close(): void;
 }
 
-/** Connects to the sensors of an intersection. */
+/**
+ * Connects a node to the sensors of its intersection.
+ *
+ * @param identity The ids of the node and its intersection.
+ * @param listener The callback to call with the readings of each sampling step.
+ * @returns The connection, which the node closes when it stops.
+ */
 export type OpenSensors = (
   who: { readonly node: string; readonly intersection: string },
   hear: HearSensors,
 ) => SensorPort;
 
-/** For a node without sensors. */
+/** A sensor connection that never delivers readings, for nodes without sensors. */
 export const noSensors: OpenSensors = () => ({ close: () => {} });
 
 export const sensorsActor = (open: OpenSensors, deliver: Deliver) =>

@@ -1,44 +1,59 @@
 /**
- * Connects a node to its store: writes what the machines request, in order, and reports when it is
- * durable. The store itself is an interface, and the caller provides the disk.
+ * Connects a node to its store. The storage actor performs the machines' writes in order and
+ * reports when each is durable. `Store` is an interface that the caller implements.
  *
- * The default is a store in memory, so that nothing is written that nobody asked for. A node with
- * such a store is a new voter after every start; the protocol treats that like a lost disk.
+ * The default store is in memory, so that nothing is written to disk unless the user requests it. A
+ * node with an in-memory store is a new voter after every start, which the protocol handles like a
+ * lost disk.
  */
 import { fromCallback } from 'xstate';
 import type { Stored } from '../machines/stored-state.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
 
-/** One atomic, durable write: `removes` are applied first, then `puts`. Values are plain JSON. */
+/** An atomic, durable write to a {@link Store}. `removes` are applied before `puts`. */
 export interface Batch {
+  /** The values to write. Each value is plain JSON. */
   readonly puts: readonly { readonly key: string; readonly value: unknown }[];
+  /** The key ranges to remove: `from` is inclusive and `until` is exclusive. */
   readonly removes: readonly { readonly from: string; readonly until: string }[];
 }
 
-/** An open store. */
+/**
+ * An open key-value store for a node's persistent state. Use `openLevelStore` for a store on disk,
+ * or {@link volatileStore} for one in memory.
+ */
 export interface Store {
-  /** The store's own id, created with the store. */
+  /** The store's unique id, generated when the store is created. */
   readonly id: string;
-  /** The incarnation of this node. It is greater than in every earlier run on this store. */
+  /**
+   * The node's incarnation number, which must be greater than in every earlier run on this store.
+   */
   readonly incarnation: number;
+  /** The state that was read from the store when it was opened. */
   readonly recovered: Stored;
-  /** It forgets everything when its process ends. */
+  /** True if the store loses all data when the process exits. */
   readonly isVolatile?: true;
   /**
-   * Writes atomically, removes first. Calls `done` when the batch is durable. Batches become
-   * durable in order.
+   * Writes a batch atomically. Batches must become durable in the order in which they were written.
+   *
+   * @param batch The key ranges to remove and the values to write.
+   * @param done Called when the batch is durable.
    */
   write(batch: Batch, done: () => void): void;
   /**
-   * Empties the store, gives it another id and writes `puts`, which may depend on that id, in one
-   * durable step. Later writes are ignored: the next incarnation opens the store again.
+   * Clears the store, assigns it a new id and writes initial values, in one durable step. Later
+   * writes are ignored; the next incarnation reopens the store.
+   *
+   * @param puts Returns the initial values for the new store id.
+   * @param done Called when the reset is durable.
    */
   reset(puts: (id: string) => Batch['puts'], done: () => void): void;
+  /** Closes the store. */
   close(): Promise<void>;
 }
 
-/** The content of a new store. */
+/** The recovered state of an empty store. */
 export const nothingStored: Stored = Object.freeze({
   group: null,
   ballot: null,
@@ -49,9 +64,15 @@ export const nothingStored: Stored = Object.freeze({
 });
 
 /**
- * A store in memory, which is empty after each start and has a new id then. It answers after the
- * current turn of the event loop, as a disk does, so that machines can collect the writes of one
+ * Creates a store that persists nothing, so each start needs a new store id. Writes complete
+ * asynchronously, as they do on a disk, so that machines can batch the writes of one event loop
  * turn.
+ *
+ * @param identity The store's id and the node's incarnation number.
+ * @param recovered The state that the node starts with. Defaults to an empty state.
+ * @returns The open store.
+ * @example
+ * const store = volatileStore({ id: newStoreId(), incarnation: newIncarnation() });
  */
 export const volatileStore = (
   identity: { id: string; incarnation: number },

@@ -1,7 +1,7 @@
 /**
- * Timers on the node's own clock. Deadlines that matter for safety use these and not XState's
- * delayed transitions, because the machine has to compare the deadline with the time at which the
- * timer really fired.
+ * Timers with absolute deadlines on the node's clock. Safety-critical deadlines use these timers
+ * instead of XState's delayed transitions, because the machine must compare the deadline with the
+ * time at which the timer actually fired.
  */
 import { fromCallback } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
@@ -9,12 +9,15 @@ import type { Days } from '../protocol/district/calendar.ts';
 import type { Deliver } from './bus/bus.ts';
 import type { Clock } from './bus/clock.ts';
 
-/** Minutes since midnight, the names of the days, and milliseconds since the Unix epoch. */
+/**
+ * The current time as minutes since midnight, timetable day names, and milliseconds since the Unix
+ * epoch.
+ */
 type TimeOfDay = { readonly minute: number; readonly wallMs: number } & Partial<Days>;
 
 /**
- * Answers `clock.wake` with `clock.due`, and `clock.ask` with the time of day. A later wake with
- * the same id replaces the earlier one.
+ * Creates the clock actor, which responds to `clock.wake` with `clock.due` and to `clock.ask` with
+ * the time of day. A new `clock.wake` replaces a pending timer with the same id.
  */
 export const clockActor = (clock: Clock, timeOfDay: () => TimeOfDay, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {

@@ -1,24 +1,22 @@
 /**
- * Delivers each event of a node to all actors that handle its type. Machines need no registration:
- * the routing table is built from `machine.events`, so a machine subscribes by handling an event.
- * Effects (`wire`, `storage`, `clock`, `lamps`) list their types themselves, because a callback has
- * no such property.
+ * The event bus of a node, which delivers each event to all actors that handle its type. Machines
+ * do not register: the routing table is built from `machine.events`, so a machine subscribes to an
+ * event by handling it. I/O actors (`wire`, `storage`, `clock`, `lamps`) list their event types
+ * explicitly, because callback actors have no such property.
  *
- * The bus is one first-in-first-out queue. All receivers get an event before anything that was
- * emitted in response to it; otherwise a third machine would see the response before its cause. The
- * order depends on the emitted events alone, so the model checker can reproduce it.
+ * The bus is a single FIFO queue. All receivers get an event before any event that was emitted in
+ * response to it; otherwise a third machine could see a response before its cause. The delivery
+ * order depends only on the emitted events, so the model checker can reproduce it.
  */
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
 import type { BusEvent, Emitted, Heard } from '../../protocol/cluster/event.ts';
 import type { Trace } from './causality.ts';
 import { stamped } from './stamps.ts';
 
-/**
- * Puts an event on the bus. The bus stamps it with the node's clock, unless it already has a stamp.
- */
+/** Publishes an event on the bus. An event without a timestamp is stamped with the node's clock. */
 export type Deliver = (event: Emitted | Heard) => void;
 
-/** The receivers of each event type, in order. */
+/** Maps each event type to the ids of its receivers, in delivery order. */
 export type RoutingTable = ReadonlyMap<string, readonly string[]>;
 
 export const routingTableOf = (
@@ -37,8 +35,9 @@ export const routingTableOf = (
 const nobody: readonly string[] = [];
 
 /**
- * The receivers of this event, in order. An answer that names the requester goes to the requester
- * alone: every machine has timers and writes of its own, and none handles those of another.
+ * Returns the receivers of an event, in delivery order. A `clock.due` or `storage.written` event is
+ * delivered only to the machine that requested it, because each machine handles only its own timers
+ * and writes.
  */
 export const receiversOf = (
   audience: RoutingTable,
@@ -55,7 +54,10 @@ export const receiversOf = (
   return hearers.includes(asker) ? [asker] : nobody;
 };
 
-/** A first-in-first-out queue: `handle` is called for one event at a time and may add more. */
+/**
+ * Creates a FIFO queue that calls `handle` for one event at a time. `handle` may enqueue further
+ * events.
+ */
 export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void) => {
   const waiting: E[] = [];
   let isHandling = false;
@@ -71,12 +73,12 @@ export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void)
   };
 };
 
-/** An event as it travels on the bus. */
+/** A timestamped event on the bus. */
 export type OnBus = { readonly type: string; readonly at: number };
 
 /**
- * Called before an event is delivered and after all receivers have handled it, so that a caller can
- * measure the time. The node's behaviour does not depend on it.
+ * Hooks for measuring event processing time. `begin` is called before an event is delivered, and
+ * `end` after all receivers have handled it. The hooks do not affect the node's behaviour.
  */
 export interface Stopwatch {
   begin(event: OnBus): void;
@@ -87,16 +89,19 @@ export interface QueueOptions {
   readonly audience: RoutingTable;
   readonly receiver: (id: string) => { send(event: OnBus): void } | undefined;
   readonly now: () => number;
-  /** Called with every stamped event and the actor that emitted it, before any receiver gets it. */
+  /**
+   * Called with every timestamped event and the name of the emitting actor, before the event is
+   * delivered.
+   */
   readonly observe: (event: OnBus, by?: string) => void;
-  /** Tracks which message caused an event, if a journal asks for it. */
+  /** Tracks which message caused each event. Only set if the node writes a journal. */
   readonly trace?: Trace | undefined;
   readonly stopwatch?: Stopwatch | undefined;
 }
 
 /**
- * Returns the function that stamps an event and puts it on the queue. `by` is the actor that emits
- * it.
+ * Creates the bus queue and returns a function that timestamps and enqueues an event. The
+ * function's `by` parameter names the emitting actor.
  */
 export const createBusQueue = ({
   audience,
@@ -125,8 +130,8 @@ export const createBusQueue = ({
 };
 
 /**
- * The bus as an effect of the supervisor: while it runs, it subscribes to what the machines emit
- * and passes each event to `post`, with the name of the machine.
+ * Creates the bus actor that the supervisor invokes. The actor subscribes to all events that the
+ * machines emit and passes each one to `post`, together with the machine's name.
  */
 export const busActor = (
   machines: Readonly<Record<string, AnyStateMachine>>,

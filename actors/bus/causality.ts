@@ -1,38 +1,40 @@
 /**
- * Tracks which message caused each event on the bus of one node. Everything that is emitted while a
- * message is handled was caused by it, and so was everything that follows from a write requested
- * then, once that is durable. What a timer causes has no message as its cause. Only journals use
- * this; the machines know nothing of it.
+ * Tracks which received message caused each event on a node's bus. A message causes every event
+ * that is emitted while it is handled, and every event that follows the completion of a write
+ * requested during that time. Events triggered by a timer have no causing message. Only the journal
+ * uses this information; the machines never see it.
  *
- * Rejected: inferring causes from events that are close in time, which is wrong when two things
- * happen within a millisecond. The causes make a journal a quarter larger.
+ * Rejected alternative: inferring causes from timestamps, which fails when two events occur within
+ * the same millisecond. Recording causes increases the size of a journal by a quarter.
  */
 import type { Heard } from '../../protocol/cluster/event.ts';
 import { messageId } from '../../protocol/journal/journal.ts';
 
 type OnBus = { readonly type: string };
 
-/** Pending writes that are tracked. A disk that no longer answers must not fill the memory. */
+/**
+ * Maximum number of pending writes to track, so that an unresponsive disk cannot exhaust memory.
+ */
 const WRITES_MAX = 1000;
 
 export class Trace {
-  /** The message that caused each event that waits on the bus. */
+  /** Maps each queued event to the message that caused it. */
   readonly #causes = new Map<OnBus, string>();
   readonly #writes = new Map<string, string>();
   #handled: OnBus | undefined;
   #cause: string | undefined;
 
-  /** The event that is being delivered now. */
+  /** The event that the bus is currently delivering. */
   get handled(): OnBus | undefined {
     return this.#handled;
   }
 
-  /** The message that caused what happens now: its sender and its id. */
+  /** The sender and id of the message that caused the current event. */
   get cause(): string | undefined {
     return this.#cause;
   }
 
-  /** Notes an event that is put on the bus. */
+  /** Records the cause of an event when the event is enqueued. */
   put(event: OnBus): void {
     const cause = this.#causeOf(event);
     if (cause === undefined) return;

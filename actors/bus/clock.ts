@@ -1,44 +1,50 @@
 /**
- * The clock of one node. XState's timers run on it, the bus stamps events with it, and `clock.wake`
- * asks for instants on it. It is monotonic and counts milliseconds from an arbitrary origin.
+ * A node's clock. XState's timers, the timestamps of bus events and `clock.wake` deadlines all use
+ * it. The clock is monotonic and counts milliseconds from an arbitrary origin.
  */
 import { type Days, HOLIDAY, WEEKDAYS } from '../../protocol/district/calendar.ts';
 
-/** XState's `Clock` with the current time. */
+/** A monotonic clock with timers. Extends XState's `Clock` interface with `now`. */
 export interface Clock {
+  /** Returns the current time in milliseconds since an arbitrary origin. */
   now(): number;
+  /** Calls `fn` after `ms` milliseconds. Returns a handle for `clearTimeout`. */
   setTimeout(fn: () => void, ms: number): unknown;
+  /** Cancels a timer. Must also accept `undefined` and timers that have already fired. */
   clearTimeout(timer: unknown): void;
 }
 
 /**
- * Watches for a suspension of the host, during which the clock stood still, and reports how long it
- * was.
+ * Starts a detector for host suspensions, during which the monotonic clock does not advance.
+ *
+ * @param onJump Called after each suspension with its duration in milliseconds.
+ * @returns The running detector.
  */
 export type WatchSuspension = (jumped: (byMs: number) => void) => Suspension;
 
-/** A running watch for suspensions of the host. */
+/** A running detector for host suspensions. */
 export interface Suspension {
-  /** Checks at once. Called before anything that depends on the time. */
+  /** Checks for a suspension immediately. The node calls this before every time-sensitive event. */
   look(): void;
+  /** Stops the detector. */
   stop(): void;
 }
 
-/** What a clock and a calendar on a wall show. */
+/** A local date and time of day. */
 export interface LocalTime {
-  /** Since midnight. */
+  /** Minutes since midnight. */
   readonly minute: number;
-  /** As in `2026-12-24`. */
+  /** The date in ISO 8601 format, such as `2026-12-24`. */
   readonly date: string;
 }
 
 /**
- * Returns a function that tells the time in a time zone, by default the host's. It is what a clock on
- * a wall there shows: in the night in which the clocks go back, an hour comes twice, and in the one
- * in which they go forward, an hour is missing. `wallMs` counts from the Unix epoch.
+ * Returns a function that converts Unix time in milliseconds to local time in a time zone, by
+ * default the host's. Daylight saving time applies: one hour repeats when the clocks go back, and
+ * one hour is skipped when they go forward.
  */
 export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) => {
-  // The first `DateTimeFormat` of a process takes 10 MB.
+  // Avoid `Intl.DateTimeFormat` if possible: the first instance in a process uses 10 MB of memory.
   if (timeZone === 'UTC') return timeInUtc;
   if (timeZone === undefined) {
     return (wallMs) => timeInUtc(wallMs - new Date(wallMs).getTimezoneOffset() * 60_000);
@@ -70,8 +76,8 @@ const timeInUtc = (ms: number): LocalTime => {
 const DAY_MS = 86_400_000;
 
 /**
- * The names that a day and the one before it have in the hours of plans. `date` as in `2026-12-24`;
- * holidays may lack the year.
+ * Returns the day names under which timetables match a date and the day before it. `date` has the
+ * format `2026-12-24`. Holidays may omit the year.
  */
 export const daysOf = (date: string, holidays: readonly string[]): Days => {
   const before = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);
@@ -84,7 +90,10 @@ const namesOf = (date: string, holidays: readonly string[]): string[] => {
   return [...dates, isHoliday ? HOLIDAY : (WEEKDAYS[new Date(date).getUTCDay()] ?? '')];
 };
 
-/** The host's monotonic clock. */
+/**
+ * The host's monotonic clock, based on `performance.now()` and the global timer functions. Nodes
+ * use it by default.
+ */
 export const realClock: Clock = {
   now: () => performance.now(),
   setTimeout: (fn, ms) => setTimeout(fn, ms),

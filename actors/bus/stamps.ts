@@ -1,4 +1,7 @@
-/** Adds the node's time to an event. Events can be shared, so the timestamp goes on a copy. */
+/**
+ * Returns a copy of an event with the node's timestamp. The original is not modified, because
+ * events can be shared.
+ */
 
 export const stamped = <Event extends { readonly type: string }>(
   event: Event,

@@ -1,9 +1,9 @@
 /**
- * Keeps the list of what is wrong now at one node, from the events of its bus. It changes nothing,
- * and costs one comparison an event while all is well.
+ * Maintains a node's list of active alarms from the events on its bus. The tracker only observes,
+ * and costs one comparison per event while no alarm is active.
  *
- * An alarm ends when the node sees that its cause is gone, never by time: a list that forgets is no
- * list of what is wrong.
+ * An alarm is cleared when the node observes that its cause is gone. Alarms never expire, because
+ * the list would then omit faults that still exist.
  */
 import {
   ALARMS_MAX,
@@ -20,11 +20,11 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 
 export interface AlarmWatchOptions {
   readonly node: string;
-  /** The intersection that the node serves. */
+  /** The id of the intersection that the node controls. */
   readonly intersection: string | undefined;
-  /** Milliseconds since the Unix epoch. */
+  /** Returns the time in milliseconds since the Unix epoch. */
   readonly wall: () => number;
-  /** Receives each change of the list. */
+  /** Called whenever an alarm is raised, acknowledged or cleared. */
   readonly changed: (change: AlarmChange) => void;
 }
 
@@ -36,7 +36,7 @@ export class AlarmWatch {
     this.#options = options;
   }
 
-  /** What is wrong now, the oldest first. */
+  /** Returns the active alarms, oldest first. */
   standing(): Alarm[] {
     return this.#alarms.map(({ node: _, ...alarm }) => alarm);
   }
@@ -52,7 +52,10 @@ export class AlarmWatch {
     this.#change({ standing: 'ended', alarm, ...aboutOf(about) });
   }
 
-  /** Somebody sees to everything that is wrong with `about`. Returns whether anything is. */
+  /**
+   * Acknowledges all active alarms of the intersection, sensor or node `about`. Returns true if
+   * there are any.
+   */
   acknowledge(about: string, by: string): boolean {
     const known = this.#alarms.filter((one) => (one.about ?? one.node) === about);
     for (const { alarm, about: what, by: before } of known) {
@@ -61,12 +64,12 @@ export class AlarmWatch {
     return known.length > 0;
   }
 
-  /** Receives every event of the node's bus. */
+  /** Raises or clears alarms in response to a bus event. */
   see = (event: BusEvent): void => {
     const { node, intersection } = this.#options;
     switch (event.type) {
       case 'lamps.refused':
-        // A custom `LampPort` may pass on the driver's text without a code.
+        // A custom `LampPort` may forward the driver's message without a code.
         if (event.reason.startsWith(LATCHED_PREFIX)) {
           this.raise('lampsLatched', event.reason.slice(LATCHED_PREFIX.length), intersection);
         } else if (event.code === 'latched') this.raise('lampsLatched', event.reason, intersection);
@@ -106,7 +109,8 @@ export class AlarmWatch {
         this.end('nodeLost', event.peer);
         return;
       case 'replica.committed':
-        // A node that failed, came back and said goodbye while this one was away.
+        // The dismissed node may have failed, restarted and left gracefully while this node was
+        // down.
         if (event.command.kind === 'district.dismiss') this.end('nodeLost', event.command.node);
         return;
       case 'election.lost':
@@ -116,7 +120,7 @@ export class AlarmWatch {
         this.end('leaderless');
         return;
       case 'replica.refused':
-        // The leader reports it as well, but it is this node that has to be seen to.
+        // The leader emits this event too, but the alarm belongs to the node that lost the entries.
         if (event.code === 'entriesLost' && event.peer !== node) {
           this.raise('entriesLost', event.reason);
         }

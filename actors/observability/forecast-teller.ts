@@ -1,9 +1,9 @@
 /**
- * Sends forecasts of a node's signals to whoever asked for them: at once, and then whenever the lamps
- * change or get a new sequence. A forecast is computed for a subscriber and never in advance, so a
- * node that nobody asks does no more than look whether anybody has.
+ * Publishes a node's signal forecasts to subscribers: immediately on subscription, and then
+ * whenever the lamps change or receive a new sequence. Forecasts are computed on demand, so a node
+ * without subscribers pays for only one check per event.
  *
- * It is no part of the machines, because nothing is decided here and no lamp depends on it.
+ * The publisher is not a machine, because it makes no decisions and no lamp depends on it.
  */
 import {
   type Subscriber,
@@ -11,14 +11,14 @@ import {
 } from '../../machines/signal-control/status-subscribers.ts';
 import type { Clock } from '../bus/clock.ts';
 
-/** What makes an earlier forecast old. */
+/** Event types that invalidate the previous forecast. */
 const CHANGES: ReadonlySet<string> = new Set(['lamps.show', 'lamps.shown', 'phases.changed']);
-/** Changes within this time are told together. In milliseconds. */
+/** Changes within this interval are combined into one forecast. */
 const TOGETHER_MS = 50;
 
 export interface ForecastTellerOptions {
   readonly clock: Clock;
-  /** Sends the present forecast. */
+  /** Sends the current forecast to a subscriber. */
   readonly tell: (to: Pick<Subscriber, 'host' | 'port'>) => void;
 }
 
@@ -31,7 +31,7 @@ export class ForecastTeller {
     this.#options = options;
   }
 
-  /** Answers at once, and then tells of changes for `forMs`. */
+  /** Sends the current forecast immediately, and then sends updates for `forMs` milliseconds. */
   subscribe({ host, port }: Pick<Subscriber, 'host' | 'port'>, forMs: number): void {
     const { clock, tell } = this.#options;
     const nowMs = clock.now();
@@ -40,7 +40,7 @@ export class ForecastTeller {
     tell(subscriber);
   }
 
-  /** Receives every event of the node's bus. */
+  /** Schedules an update for all subscribers if a bus event invalidates the forecast. */
   see({ type }: { readonly type: string }): void {
     if (this.#subscribers.length === 0 || this.#isDue || !CHANGES.has(type)) return;
     this.#isDue = true;

@@ -1,15 +1,17 @@
 /**
- * Streams one node to viewers of its statecharts: its actors, every event with its sender, and
- * every new state. It observes through XState's inspection API and the bus, as the journal does. It
- * does not influence the node, and nothing comes back from viewers.
+ * Streams a node's actors, events (with their senders) and snapshots to statechart viewers. The
+ * feed observes the node through XState's inspection API and the bus. It does not affect the node,
+ * and it accepts no input from viewers.
  *
- * While a machine steps, the feed only takes notes. Ten times a second it turns them into messages,
- * and then pauses for five times as long as that took. A batch is cheaper than single messages: an
- * event that a dozen actors received is serialised once, and of successive snapshots in one state
- * only the last is sent. Notes beyond a limit are counted and dropped; when there is room again,
- * the viewer gets the complete present state and the count.
+ * During a transition the feed only buffers records. Ten times per second it serialises them, and
+ * then pauses for five times the duration of the serialisation. Batching is cheaper than sending
+ * single messages: an event that a dozen actors received is serialised once, and only the last of
+ * several consecutive snapshots in the same state is sent. When the buffer is full, records are
+ * counted and dropped. Once there is space again, the viewer receives the complete current state
+ * and the number of dropped records.
  *
- * Rejected: streaming the journal, which has neither contexts nor definitions.
+ * Rejected alternative: streaming the journal, which contains neither contexts nor machine
+ * definitions.
  */
 import type { AnyActorRef, InspectionEvent } from 'xstate';
 import { messages } from '../../protocol/cluster/event.ts';
@@ -25,16 +27,22 @@ import {
   snapshotPart,
 } from './inspector-format.ts';
 
-/** How long notes are collected before they are sent, in milliseconds. */
+/** How long records are buffered before they are sent. */
 const BATCH_MS = 100;
-/** The most notes that may wait. A busy node takes fewer while one batch is serialised. */
+/**
+ * Maximum number of buffered records. A busy node produces fewer than this while one batch is
+ * serialised.
+ */
 const NOTES_MAX = 2000;
-/** After a batch the feed pauses for at least this many times as long as the batch took. */
+/** After a batch, the feed pauses for at least this multiple of the batch's processing time. */
 const REST = 5;
 
-/** Where the messages go. */
+/** The destination of inspection messages. */
 export interface Outlet {
-  /** `shut`: there is no viewer. `full`: viewers lose what happens now, and are told so later. */
+  /**
+   * `shut` means that no viewer is connected. `full` means that records are being dropped; viewers
+   * are notified of the loss later.
+   */
   readonly state: 'shut' | 'open' | 'full';
   send(messages: readonly string[]): void;
 }
@@ -44,7 +52,7 @@ export interface InspectorFeedOptions {
   readonly node: string;
   readonly outlet: Outlet;
   readonly clock?: Clock;
-  /** Milliseconds since the Unix epoch. */
+  /** Returns the time in milliseconds since the Unix epoch. */
   readonly wall?: () => number;
 }
 
@@ -53,7 +61,7 @@ export class InspectorFeed {
   readonly #watched = new Map<AnyActorRef, ObservedActor>();
   #notes: Note[] = [];
   #lost = 0;
-  /** The actor that emitted an event on the bus. */
+  /** Maps each bus event to the id of the actor that emitted it. */
   readonly #sources = new WeakMap<Cause, string>();
   #timer: unknown;
   #restsUntilMs = Number.NEGATIVE_INFINITY;
@@ -62,7 +70,9 @@ export class InspectorFeed {
     this.#options = { clock: realClock, wall: Date.now, ...options };
   }
 
-  /** Pass this to `createNode` as `inspect`. */
+  /**
+   * Records an XState inspection event. Pass this function to `createNode` as the `inspect` option.
+   */
   readonly step = (inspected: InspectionEvent): void => {
     const actor = inspected.actorRef as AnyActorRef;
     if (inspected.type === '@xstate.event') {
@@ -75,7 +85,7 @@ export class InspectorFeed {
     } else if (inspected.type === '@xstate.snapshot') {
       const of = this.#watch(actor);
       const { event, snapshot } = inspected;
-      // An event that changes nothing leaves the same snapshot object.
+      // XState reuses the snapshot object when an event changes nothing.
       if (of.isSent && snapshot === of.snapshot) return;
       of.snapshot = snapshot;
       of.isSent = true;
@@ -84,7 +94,10 @@ export class InspectorFeed {
     }
   };
 
-  /** Pass this to the node's `watch`. It gets each event of the bus before any machine does. */
+  /**
+   * Records the source of a bus event before any machine receives it. Pass this function to the
+   * node's `watch` method.
+   */
   readonly observe = (event: Cause, by?: string): void => {
     if (this.#options.outlet.state === 'shut') return;
     if (by !== undefined) this.#sources.set(event, this.#idOf(by));
@@ -93,14 +106,17 @@ export class InspectorFeed {
     }
   };
 
-  /** The complete present state for a new viewer, definitions first. */
+  /**
+   * Returns the messages that describe the complete current state to a new viewer, starting with
+   * the machine definitions.
+   */
   describeAll(): string[] {
     this.#notes = [];
     this.#lost = 0;
     return descriptionOf([...this.#watched.values()], this.#options.wall());
   }
 
-  /** Sends all waiting notes at once. Call it a last time when the node has ended. */
+  /** Sends all buffered records immediately. Call it one last time after the node has stopped. */
   flush(): void {
     const { clock, outlet } = this.#options;
     clock.clearTimeout(this.#timer);
@@ -115,7 +131,10 @@ export class InspectorFeed {
     this.#restsUntilMs = endMs + REST * (endMs - startMs);
   }
 
-  /** After notes were lost: the complete present state, and how many were lost. */
+  /**
+   * If records were dropped, returns messages with the complete current state and the number of
+   * dropped records.
+   */
   #recovery(): string[] {
     const root = this.#watchedAs('node');
     if (this.#lost === 0 || !root) return [];
@@ -125,7 +144,10 @@ export class InspectorFeed {
     return [...this.describeAll(), ...messagesOf([word])];
   }
 
-  /** Whether another note can be taken. Counts the note as lost if not. */
+  /**
+   * Returns true if another record can be buffered. Otherwise counts the record as dropped, unless
+   * no viewer is connected.
+   */
   #hasRoom(): boolean {
     const { state } = this.#options.outlet;
     if (state === 'shut') return false;
@@ -152,7 +174,10 @@ export class InspectorFeed {
     return undefined;
   }
 
-  /** An actor is first seen at its start, when it has a name and a snapshot. */
+  /**
+   * Returns the entry for an actor, registering the actor on first use. The first use is at the
+   * actor's start, when it already has a name and a snapshot.
+   */
   #watch(actor: AnyActorRef): ObservedActor {
     const known = this.#watched.get(actor);
     if (known) return known;
@@ -172,7 +197,10 @@ export class InspectorFeed {
     return of;
   }
 
-  /** A message from another node appears as an arrow from its wire to ours. */
+  /**
+   * Records a received message as an event from the sender's `wire` actor to this node's `wire`
+   * actor.
+   */
   #noteArrival(event: Cause & { readonly from: string }): void {
     const of = this.#watchedAs('wire');
     if (!of || !this.#hasRoom()) return;
@@ -184,20 +212,22 @@ export class InspectorFeed {
 export interface ObservedActor extends Subject {
   readonly actor: AnyActorRef;
   snapshot: SnapshotLike;
-  /** Whether a snapshot was sent since the message that introduced the actor. */
+  /** True if a snapshot has been sent since the actor's `@xstate.actor` message. */
   isSent: boolean;
 }
 
 export type Cause = { readonly type: string };
 
-/** Something that happened to the actor `of`, at the wall-clock time `t`. */
+/** A buffered actor start, event or snapshot. `t` is the wall-clock time. */
 export type Note = { readonly of: ObservedActor; readonly t: number } & (
   | { readonly kind: 'actor'; readonly snapshot: SnapshotLike }
   | { readonly kind: 'event'; readonly event: Cause; readonly source: string | undefined }
   | { readonly kind: 'snapshot'; readonly event: Cause; readonly snapshot: SnapshotLike }
 );
 
-/** The format's event for a snapshot whose event is unknown. */
+/**
+ * The placeholder that the inspection format uses when a snapshot's triggering event is unknown.
+ */
 const unknownEvent: Cause = { type: '' };
 
 export const messagesOf = (notes: readonly Note[]): string[] => {
@@ -220,7 +250,9 @@ export const messagesOf = (notes: readonly Note[]): string[] => {
   });
 };
 
-/** For a new viewer: all actors with their definitions, then the present state of each. */
+/**
+ * Serialises the definitions of all actors, followed by their current snapshots, for a new viewer.
+ */
 export const descriptionOf = (all: readonly ObservedActor[], t: number): string[] => {
   const event = unknownEvent;
   return messagesOf([
@@ -229,7 +261,9 @@ export const descriptionOf = (all: readonly ObservedActor[], t: number): string[
   ]);
 };
 
-/** Leaves out snapshots that a later one of the same actor in the same state replaces. */
+/**
+ * Removes each snapshot that is followed by another snapshot of the same actor in the same state.
+ */
 const withoutReplaced = (notes: readonly Note[]): Note[] => {
   const next = new Map<ObservedActor, SnapshotLike>();
   const told = notes.toReversed().filter((note) => {
@@ -246,7 +280,10 @@ const isSameState = (a: SnapshotLike, b: SnapshotLike): boolean =>
   a.status === b.status &&
   (a.value === b.value || JSON.stringify(a.value) === JSON.stringify(b.value));
 
-/** The name under which the supervisor invoked an actor. The supervisor itself is called `node`. */
+/**
+ * Returns the system id under which the supervisor invoked an actor, or `node` for the supervisor
+ * itself.
+ */
 const nameOf = (actor: AnyActorRef): string | undefined =>
   (actor as { systemId?: string }).systemId ??
   (actor as { _systemId?: string })._systemId ??

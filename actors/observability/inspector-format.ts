@@ -1,46 +1,52 @@
 /**
- * Writes inspection messages in the format of `@statelyai/inspect`, so that the Stately inspector
- * and every other reader of that format can follow a node.
+ * Serialises inspection messages in the format of `@statelyai/inspect`, so that the Stately
+ * inspector and any other consumer of that format can observe a node.
  *
- * The package's own `createInspector` is not used, because it serialises an event again for each of
- * a dozen receivers, sends each snapshot whole, runs timers of its own, names actors `x:0` in every
- * process, and cuts definitions at a fixed depth. Tests compare each message with the package's
- * own.
+ * The package's own `createInspector` is not used. It serialises an event once for each of a dozen
+ * receivers, sends every snapshot in full, runs its own timers, uses ids such as `x:0` that collide
+ * across processes, and truncates definitions at a fixed depth. Tests compare each message with the
+ * package's output.
  */
 import type { AnyActorRef } from 'xstate';
 import { withoutState } from '../../protocol/cluster/event.ts';
 
-/** The version of the format. Receivers only check that there is one. */
+/** The version of the inspection format. Receivers only check that the field is present. */
 const VERSION = '0.7.2';
-/** In characters. A longer part is sent without its content, because it would delay all others. */
+/**
+ * Maximum length of a serialised event or snapshot, in characters. A longer one is sent without its
+ * content, because it would delay all other messages.
+ */
 const PART_LENGTH_MAX = 256 * 1024;
 
-/** An actor as viewers see it. */
+/** The identity of an actor in inspection messages. */
 export interface Subject {
-  /** District, node and actor, so that the id is unique among all processes. */
+  /** Consists of the district, node and actor names, so that the id is unique across processes. */
   readonly id: string;
   readonly name: string;
   readonly root: string;
-  /** The id of the parent. A node's supervisor has none. */
+  /** The id of the parent actor. Undefined for a node's supervisor. */
   readonly parent: string | undefined;
 }
 
-/** The fields of a snapshot that are read here. The rest is sent unchanged. */
+/** The snapshot fields that this module reads. Other fields are sent unchanged. */
 export interface SnapshotLike {
   readonly status: string;
   readonly value?: unknown;
 }
 
-/** Replaces functions in a definition by their names, as the package does. */
+/** A JSON replacer that substitutes each function with its name, as `@statelyai/inspect` does. */
 const named = (_key: string, value: unknown): unknown =>
   typeof value === 'function' ? { type: value.name } : value;
 
 const definitions = new WeakMap<object, string>();
 
-/** The whole config of the actor's machine. An effect has none, so its name is used. */
+/**
+ * Serialises the config of an actor's machine. An I/O actor has no machine config, so only its name
+ * is serialised.
+ */
 export const definitionOf = (actor: AnyActorRef, name: string): string => {
   const { config } = ((actor as { logic?: unknown }).logic ?? {}) as { config?: object };
-  // The logic of an effect has a config too, but that is a function.
+  // Callback logic also has a `config` property, but its value is a function.
   if (typeof config !== 'object') return JSON.stringify({ id: name });
   const known = definitions.get(config) ?? JSON.stringify(config, named);
   definitions.set(config, known);
@@ -48,8 +54,9 @@ export const definitionOf = (actor: AnyActorRef, name: string): string => {
 };
 
 /**
- * The text of a part, or of a replacement when the part is too long or cannot be serialised. It may
- * contain an error from foreign code, and inspection must not end the node.
+ * Serialises an event or snapshot, or a placeholder if the value is too long or cannot be
+ * serialised. The value may contain an error from third-party code, and inspection must never crash
+ * the node.
  */
 const partOf = (part: object, standIn: (omitted: string) => object): string => {
   let omitted: string;
@@ -75,11 +82,14 @@ const ending = ({ id, root }: Subject, t: number): string =>
   `"sessionId":${JSON.stringify(id)},"rootId":${JSON.stringify(root)},` +
   `"createdAt":"${t}","id":null,"_version":"${VERSION}"}`;
 
-/** An optional key with its value, or an empty text. */
+/** Serialises an optional JSON property. Returns an empty string if the value is undefined. */
 const where = (key: string, value: string | undefined): string =>
   value === undefined ? '' : `"${key}":${JSON.stringify(value)},`;
 
-/** Introduces an actor with its definition and its present snapshot. */
+/**
+ * Serialises the `@xstate.actor` message, which announces an actor with its definition and current
+ * snapshot.
+ */
 export const actorMessage = (
   subject: Subject,
   { definition, snapshot, t }: { definition: string; snapshot: string; t: number },
@@ -89,14 +99,16 @@ export const actorMessage = (
   where('parentId', subject.parent) +
   ending(subject, t);
 
-/** An event that the actor received, with its sender. */
+/**
+ * Serialises the `@xstate.event` message for an event that an actor received, including the sender.
+ */
 export const eventMessage = (
   subject: Subject,
   { event, source, t }: { event: string; source: string | undefined; t: number },
 ): string =>
   `{"type":"@xstate.event","event":${event},${where('sourceId', source)}${ending(subject, t)}`;
 
-/** A new snapshot of the actor, with the event that led to it. */
+/** Serialises the `@xstate.snapshot` message for a new snapshot, including the triggering event. */
 export const snapshotMessage = (
   subject: Subject,
   { event, snapshot, t }: { event: string; snapshot: string; t: number },

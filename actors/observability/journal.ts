@@ -1,6 +1,7 @@
 /**
- * Writes the journal of one node. It observes the bus and subscribes to the machines, and adds
- * nothing to them. Rejected: XState's inspection, which copies four reports or more for each step.
+ * Writes a node's journal by observing the bus and subscribing to the machines, which contain no
+ * journal code. Rejected alternative: XState's inspection API, which copies four or more inspection
+ * events per transition.
  */
 import type { AnyActorRef } from 'xstate';
 import {
@@ -20,23 +21,29 @@ export interface JournalOptions {
   readonly node: string;
   readonly incarnation: number;
   readonly trace: Trace;
-  /** Whether the content of messages is included. It makes a journal a fifth larger. */
+  /** Whether to include message payloads, which increases the size of the journal by a fifth. */
   readonly hasContents: boolean;
-  /** Milliseconds since the Unix epoch; in simulations, virtual milliseconds. */
+  /** Returns the time in milliseconds since the Unix epoch, or the virtual time in a simulation. */
   readonly wall: () => number;
   readonly write: (line: JournalLine) => void;
 }
 
-/** Returns the observer for events of the bus and `follow`, for each machine before its start. */
+/**
+ * Creates a journal writer. Pass every bus event to `event`, and call `follow` for each machine
+ * before it starts.
+ */
 export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
 
-  /** The message that caused what happens now. */
+  /** Returns the `cause` field, which identifies the message that caused the current event. */
   const caused = () => {
     const { cause } = trace;
     return cause === undefined ? {} : { cause };
   };
-  /** The wire reports a sent message while it handles the request to send it. */
+  /**
+   * Returns the payload of the message being sent. The network actor emits `wire.said` while it is
+   * still handling the `wire.send` request, so that request is the current event.
+   */
   const contents = () => {
     if (!options.hasContents || trace.handled?.type !== 'wire.send') return {};
     const { type: _, ...rest } = (trace.handled as Send).message;
@@ -66,8 +73,8 @@ export const createJournal = (options: JournalOptions) => {
       write({ t, node, kind: 'refused', ...refusalFields(fact) });
     } else if (!UNTOLD.has(fact.type)) {
       const { at, ...told } = withoutState(fact) as Fact & { at: number };
-      // The node's own clock means nothing to readers. The group's time does, because plans refer
-      // to it.
+      // The node's monotonic time is meaningless to journal readers. Cluster time is recorded
+      // instead, because plans refer to it.
       const group = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
       write({ t, node, kind: 'fact', event: told as Fact, ...group, ...caused() });
       if (isRefusal(fact)) write({ t, node, kind: 'refused', ...refusalFields(fact) });
@@ -81,7 +88,7 @@ export const createJournal = (options: JournalOptions) => {
       last = value;
       if (!isSame) write({ t: wall(), node, kind: 'state', machine, value, ...caused() });
     };
-    // Errors are the supervisor's to report.
+    // The supervisor reports the errors of its children.
     actor.subscribe({ next, error: () => {} });
   };
 
@@ -100,7 +107,7 @@ const refusalFields = ({ reason, code, peer }: Refusal): Refusal => ({
   ...(peer !== undefined && { peer }),
 });
 
-/** Whether the event gets a `refused` line in addition to its `fact` line. */
+/** Returns true if the event is journalled as a `refused` line in addition to its `fact` line. */
 const isRefusal = (fact: Fact): fact is Fact & Refusal =>
   fact.type === 'membership.refused' ||
   fact.type === 'replica.refused' ||

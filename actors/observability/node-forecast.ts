@@ -1,4 +1,4 @@
-/** Forecasts the signals that one node serves, from the state of its machines. */
+/** Forecasts a node's signals from the state of its machines. */
 
 import type { Context as Holder } from '../../machines/shared-intersection/holder.ts';
 import { controllerStateOf, type Context as Phases } from '../../machines/signal-control/phases.ts';
@@ -9,19 +9,22 @@ import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 
-/** The snapshot of a machine, or undefined when it does not run. */
+/** Returns the snapshot of a machine, or undefined if the machine is not running. */
 export type StateOf = (
   concern: 'phases' | 'holder' | 'arrivals',
 ) => { readonly value: unknown; readonly context: unknown } | undefined;
 
-/** The states of `phases.ts` in which the lamps follow its sequences. */
+/** The states of the phases machine in which the lamps follow that machine's sequences. */
 const FOLLOWED: ReadonlySet<unknown> = new Set(['allRed', 'green', 'amber', 'redClearance']);
 
-/** Whether the lamps follow sequences of `phases.ts`. */
+/** Returns true if the lamps are following the sequences of the phases machine. */
 export const followsPhases = ({ value }: { readonly value: unknown }): boolean =>
   FOLLOWED.has(typeof value === 'string' ? value : Object.keys(value ?? {})[0]);
 
-/** At an instant of the node's clock; null while its lamps follow nothing that is known ahead. */
+/**
+ * Forecasts the node's signal groups at time `at` on the node's clock. Returns null while the lamps
+ * are not following a predictable sequence.
+ */
 export const nodeForecast = (stateOf: StateOf, at: number): GroupForecast[] | null => {
   const phases = stateOf('phases');
   const context = phases?.context as Phases | undefined;

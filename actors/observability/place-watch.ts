@@ -1,4 +1,6 @@
-/** What operators are told of a node's intersection, from the events of its bus. */
+/**
+ * Tracks the overrides and lamp states of a node's intersection, for status reports to operators.
+ */
 import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { type BusEvent, SENSOR_CHARS_MAX, SENSORS_TOLD_MAX } from '../../protocol/cluster/event.ts';
@@ -8,20 +10,20 @@ export class PlaceWatch {
   #orders: readonly Order[] = [];
   #lamps: Lamps = {};
 
-  /** Receives every event of the node's bus. */
+  /** Updates the tracked overrides and lamp states from a bus event. */
   see(event: BusEvent): void {
     if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'lamps.shown') this.#lamps = event.lamps;
-    // Nobody knows what they show now.
+    // The lamp states are unknown while the driver is disconnected.
     else if (event.type === 'lamps.lost') this.#lamps = {};
   }
 
-  /** What stands by order, if anything does. */
+  /** Returns the active operator overrides, or an empty object if there are none. */
   standing(): { orders?: Order[] } {
     return this.#orders.length > 0 ? { orders: [...this.#orders] } : {};
   }
 
-  /** What the lamps show, and which sensors have reported. */
+  /** Returns the current lamp states and the names of the sensors that have reported. */
   now(sensors: readonly SensorState[]): { lamps: Lamps; sensors: string[] } {
     const names = sensors.map(({ sensor }) => sensor);
     const told = names.filter((name) => name.length <= SENSOR_CHARS_MAX);

@@ -6,7 +6,7 @@ export const createStatusClient = (
   wiring: NodeWiring,
   district: string,
 ): Pick<GreenwaveNode, 'survey' | 'acknowledge'> => {
-  /** The address for responses. Requests are dropped until the transport is open. */
+  /** The reply address. Requests are dropped until the transport is open. */
   let reply: { host: string; port: number } | undefined;
   wiring.watch((event) => {
     if (event.type === 'wire.opened') reply = { host: event.host, port: event.port };

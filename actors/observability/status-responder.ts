@@ -1,6 +1,6 @@
 /**
- * Tracks a node's alarms and forecasts its signals, and responds to queries for both. This is not a
- * machine, because it only reports: no control decision depends on it.
+ * Tracks a node's alarms, forecasts its signals, and responds to queries for both. The responder is
+ * not a machine, because it only reports: no control decision depends on it.
  */
 import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -66,7 +66,7 @@ export const createStatusResponder = (
 
   if (!options.isObserver) {
     wiring.watch((emitted) => {
-      // The bus also carries the messages of other nodes, which the listener's type omits.
+      // The bus also carries messages from other nodes, which the listener's type omits.
       const event = emitted as BusEvent;
       alarms.see(event);
       intersectionStatus.see(event);

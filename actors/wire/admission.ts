@@ -1,8 +1,8 @@
 /**
- * Decides which messages from the network reach the machines of a node. The checks run in this
- * order, the cheapest first: length, authentication, format, relevance for this node, replay, rate,
- * plausible terms and indices, and the sender's permission. Rejected messages are counted and
- * logged. Messages for other groups and districts are dropped silently.
+ * Decides which received messages reach a node's machines. The checks run cheapest first: length,
+ * authentication, format, relevance to this node, replay, rate limit, plausibility of terms and log
+ * indices, and the sender's permissions. Rejected messages are counted and logged. Messages for
+ * other clusters and districts are dropped silently.
  */
 import type { NodeInput } from '../../machines/node.ts';
 import { type Decoded, isOpen } from '../../protocol/cluster/codec.ts';
@@ -30,17 +30,19 @@ import type { RejectionLog } from './rejection-log.ts';
 import { isForWire, messageAs, ReplayCheck } from './replay-check.ts';
 import { SeenMacs } from './seen-macs.ts';
 
-/** How many repeated messages are normal, because networks duplicate datagrams. */
+/**
+ * The rate of duplicate messages that is considered normal, because networks duplicate datagrams.
+ */
 const REPETITIONS = { aSecond: 5, atOnce: 20 };
 
-/** Messages that another node with the same id may send. */
+/** Message types that are accepted from another node that uses this node's id. */
 const DUPLICATE_MESSAGES: ReadonlySet<string> = new Set([
   'membership.announce',
   'membership.challenge',
   'membership.present',
 ]);
 
-/** A message without its time of arrival and its counter. */
+/** A received message without its arrival time and counter. */
 export type ReceivedMessage = Omit<Heard, 'at' | 'counter'>;
 
 export interface AdmissionOptions {
@@ -48,15 +50,18 @@ export interface AdmissionOptions {
   readonly decode: (bytes: Uint8Array) => Decoded;
   readonly rejections: RejectionLog;
   readonly now: () => number;
-  /** The index of the last entry in the node's log. */
+  /** Returns the index of the last entry in the node's log. */
   readonly logEnd: () => number;
-  /** With keys: verifies messages, and challenges senders that are not known yet. */
+  /**
+   * The authenticator that verifies messages and the challenger for unknown senders. Undefined if
+   * the node has no keys.
+   */
   readonly keyed: { readonly seal: Seal; readonly proof: FreshnessChallenge } | undefined;
-  /** Called for a repeated message that had to be decoded to be recognised. */
+  /** Called for a duplicate message that could only be detected after decoding. */
   readonly repeated: (message: ReceivedMessage, counter: number) => void;
 }
 
-/** A message for the machines, with its sender's counter. */
+/** An accepted message and its sender's message counter. */
 export interface Admitted {
   readonly message: ReceivedMessage;
   readonly counter: number;
@@ -70,7 +75,10 @@ export class Admission {
   readonly #indexBound: CounterBound;
   readonly #seenMacs = new SeenMacs();
   readonly #repetitions: TokenBucket;
-  /** The incarnation of each peer in the view. Messages of other incarnations are dropped. */
+  /**
+   * The incarnation of each peer in the membership view. Messages from other incarnations are
+   * dropped.
+   */
   readonly #incarnations = new Map<string, number>();
   #group = '';
 
@@ -83,7 +91,7 @@ export class Admission {
     this.#indexBound = new CounterBound(options.now, INDEX_STEP_MAX);
   }
 
-  /** Called when the node joins a group. */
+  /** Sets the cluster id when the node joins a cluster. */
   set group(group: string) {
     this.#group = group;
   }
@@ -92,12 +100,12 @@ export class Admission {
     return this.#group;
   }
 
-  /** Called when the node enters a term. */
+  /** Called when the node enters a new term. */
   entered(term: number): void {
     this.#termBound.reached(term);
   }
 
-  /** Called when this incarnation of a peer joins the view. */
+  /** Called when an incarnation of a peer joins the membership view. */
   joined(peer: string, incarnation: number): void {
     this.#incarnations.set(peer, incarnation);
     this.#rateLimit.joined(peer);
@@ -108,7 +116,10 @@ export class Admission {
     this.#rateLimit.left(peer);
   }
 
-  /** Returns the message for the machines, or undefined when it is dropped or rejected. */
+  /**
+   * Runs all checks on a received message. Returns the decoded message, or undefined if it is
+   * dropped or rejected.
+   */
   admit(bytes: Uint8Array, origin: Origin): Admitted | undefined {
     const author = this.#authorOf(bytes, origin);
     if (author === undefined) return undefined;
@@ -128,12 +139,15 @@ export class Admission {
     return this.#isPermitted(message, author) ? { message, counter } : undefined;
   }
 
-  /** Who wrote the message, if its length and its authentication are valid. */
+  /**
+   * Checks a message's length and authentication. Returns its author, or undefined if the message
+   * is rejected.
+   */
   #authorOf(bytes: Uint8Array, { via, host: source }: Origin): Authorship | undefined {
     const { rejections, keyed } = this.#options;
     const limit = via === 'all' ? DATAGRAM_BYTES_MAX : FRAME_BYTES_MAX;
     if (bytes.length > limit) {
-      const detail = () => `${bytes.length} bytes are more than ${limit}`;
+      const detail = () => `message of ${bytes.length} bytes exceeds the limit of ${limit}`;
       rejections.add({ why: 'too long', source, detail });
       return undefined;
     }
@@ -161,25 +175,30 @@ export class Admission {
     if (this.#options.keyed) this.#rejectRepetition(host);
   }
 
-  /** Networks duplicate single datagrams. That is not logged. */
+  /**
+   * Logs a duplicate message only above the normal rate, because networks duplicate the occasional
+   * datagram.
+   */
   #rejectRepetition(source: string): void {
     if (this.#repetitions.take(this.#options.now())) return;
-    const detail = () => 'what was said before comes again, and more of it than networks repeat';
+    const detail = () =>
+      'more duplicate messages than a network normally produces; possible replay';
     this.#options.rejections.add({ why: 'said before', source, detail });
   }
 
   #rejectUnproven({ from: source, type }: ReceivedMessage): void {
-    const detail = () => `${type} of ${source}, who was asked in vain whether he speaks now`;
+    const detail = () => `${type} from ${source}, which has not responded to freshness challenges`;
     this.#options.rejections.add({ why: 'unproven', source, detail });
   }
 
   /**
-   * Whether a message concerns this node: its district, its group, and an incarnation that counts.
+   * Returns true if a message belongs to this node's district and cluster and comes from the
+   * sender's current incarnation.
    */
   #isRelevant(message: ReceivedMessage): boolean {
     const { type, from, group, incarnation } = message;
     if (from === this.#options.node.id && !this.#isDuplicateId(message)) return false;
-    // Nodes of one district exchange messages before they share a group.
+    // Nodes of the same district exchange these message types before they share a cluster.
     if (isOpen(type)) return !('district' in message) || this.#isOurDistrict(message);
     if (this.#group === '' || group !== this.#group) return false;
     const life = this.#incarnations.get(from);
@@ -189,30 +208,36 @@ export class Admission {
   #isOurDistrict({ district, from }: ReceivedMessage & { district: unknown }): boolean {
     const { node, keyed, rejections } = this.#options;
     if (district === node.district) return true;
-    // Without keys, several districts may share a network. With keys, a message of another district
-    // means that it has our key.
-    const detail = () => `it is of the district ${JSON.stringify(district)}`;
+    // Without keys, several districts may share a network. With keys, an authentic message from
+    // another district means that the other district uses our key.
+    const detail = () => `the message belongs to district ${JSON.stringify(district)}`;
     if (keyed) rejections.add({ why: 'another district', source: from, detail });
     return false;
   }
 
-  /** Whether this comes from another node with our id, and is not an echo of our own message. */
+  /**
+   * Returns true if a message comes from another node that uses this node's id, and is not an echo
+   * of this node's own message.
+   */
   #isDuplicateId(message: ReceivedMessage): boolean {
     const { node } = this.#options;
     if (!isForWire(message) && !DUPLICATE_MESSAGES.has(message.type)) return false;
-    // A copy of our disk has our store, but each start has an incarnation of its own.
+    // A cloned disk has the same store id, but every start has a distinct incarnation.
     const isOtherStore = 'store' in message && message.store !== node.store;
     return message.incarnation !== node.incarnation || isOtherStore;
   }
 
   #exceedsRate({ from, type }: ReceivedMessage): boolean {
     if (this.#rateLimit.allows(from, type)) return false;
-    const detail = () => `${from} says too much at once: one ${type} less is heard`;
+    const detail = () => `${from} exceeded the rate limit: dropped one ${type}`;
     this.#options.rejections.add({ why: 'too many', source: from, detail });
     return true;
   }
 
-  /** Whether the terms and log indices in a message are too far ahead to be genuine. */
+  /**
+   * Returns true, and logs a rejection, if a message's terms or log index are implausibly far
+   * ahead.
+   */
   #isAhead(message: ReceivedMessage): boolean {
     const { rejections } = this.#options;
     const { from: source, type } = message;
@@ -220,33 +245,36 @@ export class Admission {
       const term = message.term as number;
       const latest = latestTermOf(message);
       if (latest > term) {
-        const detail = () => `${type} of term ${term} tells of a log in term ${latest}`;
+        const detail = () => `${type} in term ${term} refers to a log entry in term ${latest}`;
         rejections.add({ why: 'term ahead', source, detail });
         return true;
       }
       if (!this.#termBound.allows(term)) {
-        const detail = () => `${type} is of term ${term}, more than ${TERM_STEP_MAX} ahead`;
+        const detail = () => `${type} has term ${term}, more than ${TERM_STEP_MAX} ahead`;
         rejections.add({ why: 'term ahead', source, detail });
         return true;
       }
     }
     const place = indexIn(message);
     if (place <= INDEX_STEP_MAX || this.#isPlausibleIndex(place)) return false;
-    const detail = () => `${type} is of entry ${place}, more than ${INDEX_STEP_MAX} ahead`;
+    const detail = () => `${type} refers to log index ${place}, more than ${INDEX_STEP_MAX} ahead`;
     rejections.add({ why: 'entry ahead', source, detail });
     return true;
   }
 
   /**
-   * The node's own log is looked up only for an index far from the beginning, because that is
-   * slower.
+   * Checks an index against the node's own log. The lookup is slow, so it is only done for large
+   * indices.
    */
   #isPlausibleIndex(place: number): boolean {
     this.#indexBound.reached(this.#options.logEnd());
     return this.#indexBound.allows(place);
   }
 
-  /** Some commands are reserved for operators, where operators have a key of their own. */
+  /**
+   * Checks the sender's permissions. If operators have their own key, some commands require that
+   * key.
+   */
   #isPermitted(message: ReceivedMessage, { by, limits }: Authorship): boolean {
     const { keyed, rejections } = this.#options;
     if ((by === 'operator' && !limits) || !keyed?.seal.hasOperators) return true;
@@ -257,9 +285,12 @@ export class Admission {
   }
 }
 
-const NO_LIMITS = 'this node knows no keys with limits';
+const NO_LIMITS = 'this node does not support restricted operator keys';
 
-/** Why a node, or an operator's key with limits, may not ask for this; undefined if it may. */
+/**
+ * Returns the reason why a node key or a restricted operator key may not send this message, or
+ * undefined if it may.
+ */
 const objectionTo = (
   message: ReceivedMessage,
   seal: Seal,
@@ -268,10 +299,10 @@ const objectionTo = (
   const limited = (command?: Command) =>
     limits && seal.objection ? seal.objection(limits, command) : NO_LIMITS;
   if (message.type === 'node.acknowledge') {
-    return limits ? limited() : `${message.type} takes the operator’s key`;
+    return limits ? limited() : `${message.type} requires the operator’s key`;
   }
   if (message.type !== 'replica.propose') return undefined;
   const { command } = messageAs<'replica.propose'>(message);
   if (!isOperators(command)) return undefined;
-  return limits ? limited(command) : `${command.kind} takes the operator’s key`;
+  return limits ? limited(command) : `${command.kind} requires the operator’s key`;
 };

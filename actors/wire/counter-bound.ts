@@ -1,26 +1,28 @@
 /**
- * Limits how far ahead the terms and log indices of other nodes may be. Both numbers only ever
- * grow: each election uses one term, each entry one index. A value far ahead comes from a fault or
- * an attack, and accepting it would soon use up all numbers.
+ * Limits how far ahead the terms and log indices in received messages may be. Both counters only
+ * increase: each election uses one term, and each entry uses one index. A value far ahead indicates
+ * a fault or an attack, and accepting it would soon exhaust the counter's range.
  *
- * A node that was away may really be far behind. So a value beyond the bound is rejected but moves
- * the bound by one step, at most once a second, whatever the value is. A returning node catches up
- * within moments, and years of false values do not use up the numbers. After a restart the bound
- * begins at the value in the store, so a restart loses nothing and gains one step at most.
+ * A node that was offline may legitimately be far behind. A value beyond the bound is therefore
+ * rejected but raises the bound by one fixed step, at most once per second. A returning node
+ * catches up quickly, while years of bogus values cannot exhaust the range. After a restart the
+ * bound is based on the stored value, so a restart loses no progress and gains at most one step.
  */
 import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
 
 /**
- * How far ahead a term may be, and how far the bound moves in a second: more than elections ever
- * use. At this rate the terms last for four thousand years of false values.
+ * Maximum distance by which a term may be ahead, and the maximum growth of the bound per second.
+ * Elections never use this many terms. At this rate, bogus values need four thousand years to
+ * exhaust the range.
  */
 export const TERM_STEP_MAX = 65_536;
 /**
- * The same for log indices: more than a log can append. They last for seventeen years of false
- * values.
+ * Maximum distance by which a log index may be ahead, and the maximum growth of the bound per
+ * second. No log grows this fast. At this rate, bogus values need seventeen years to exhaust the
+ * range.
  */
 export const INDEX_STEP_MAX = 16_777_216;
-/** The shortest time between two steps of the bound. */
+/** Minimum interval between two increases of the bound. */
 const MOVE_MS = 1_000;
 
 export class CounterBound {
@@ -36,19 +38,24 @@ export class CounterBound {
     this.#bound = step;
   }
 
-  /** The node itself has reached this value. The first call gives the value from the store. */
+  /**
+   * Records a value that this node has reached. The first call passes the value recovered from the
+   * store.
+   */
   reached(number: number): void {
     if (!this.#hasBegun) {
       this.#hasBegun = true;
       this.#bound = Math.max(this.#bound, number + this.#step);
       this.#movedMs = this.#now();
     }
-    // The bound moves before it is reached, so that the next genuine message does not have to be
-    // repeated.
+    // Raise the bound before it is reached, so that the next legitimate message is not rejected.
     if (number > this.#bound - this.#step / 2) this.#move();
   }
 
-  /** Whether a message with this value may pass. */
+  /**
+   * Returns true if the value is within the bound. Otherwise raises the bound, at most once per
+   * second.
+   */
   allows(number: number): boolean {
     if (number <= this.#bound) return true;
     this.#move();
@@ -65,7 +72,7 @@ export class CounterBound {
 
 type ReceivedMessage = Omit<Heard, 'at' | 'counter'>;
 
-/** The fields about the log that messages have. */
+/** The message fields that refer to the log. */
 interface LogFields {
   readonly lastTerm?: number;
   readonly prevTerm?: number;
@@ -76,8 +83,8 @@ interface LogFields {
 }
 
 /**
- * The latest term of any log entry that a message mentions. A correct sender is in that term or a
- * later one, because a node that has an entry has entered its term.
+ * Returns the highest term of any log entry that a message refers to. A correct sender is in that
+ * term or a later one, because a node enters a term before it stores an entry of that term.
  */
 export const latestTermOf = (message: ReceivedMessage): number => {
   const { lastTerm = 0, prevTerm = 0, indexTerm = 0, entries = [] } = message as LogFields;
@@ -85,7 +92,9 @@ export const latestTermOf = (message: ReceivedMessage): number => {
   return entries.reduce((latest, { term }) => Math.max(latest, term), ends);
 };
 
-/** The log index at which the receiver would have to continue; 0 when the message names none. */
+/**
+ * Returns the log index from which the receiver would continue, or 0 if the message specifies none.
+ */
 export const indexIn = (message: ReceivedMessage): number => {
   const { index = 0, prevIndex = 0 } = message as LogFields;
   return message.type === 'replica.chunk' ? index : prevIndex;

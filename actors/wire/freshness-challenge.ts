@@ -1,33 +1,35 @@
 /**
- * A challenge and response against recorded messages, for districts with keys. When a message names
- * a sender and incarnation of which nothing is remembered, the node multicasts a random challenge.
- * The sender answers to all nodes, and then repeats its last announcement, because the earlier one
- * was ignored.
+ * A challenge-response protocol against replay attacks, for districts with keys. When a message
+ * arrives from an unknown sender incarnation, the node multicasts a random nonce. The sender
+ * multicasts its response and then repeats its last announcement, because the first one was
+ * ignored.
  *
- * All work here is bounded, because anybody who can replay old messages can cause challenges.
- *
- * Rejected: judging age by the header's `timestamp`, because the time of day may be wrong here; and
- * storing the counters of all senders on disk, which costs a write for each message.
+ * All work is bounded, because any attacker who can replay old messages can trigger challenges.
+ * Rejected alternatives: checking the age of the header's `timestamp`, because wall clocks may be
+ * wrong; and persisting the counters of all senders, which costs one disk write per message.
  */
 import { type Message, NONCES_MAX } from '../../protocol/cluster/event.ts';
 import type { Clock } from '../bus/clock.ts';
 
-/** How long an answer is accepted. A longer time would let a recording of the answer pass. */
+/**
+ * How long a response to a challenge is accepted. A longer timeout would allow a replayed response
+ * to pass.
+ */
 const ANSWER_MS_MAX = 5_000;
-/** The shortest time between two challenges, for all senders together. */
+/** Minimum interval between two challenges, across all senders. */
 const ASK_MS_MIN = 200;
-/** A sender that does not answer is challenged at growing intervals, up to this one. */
+/** Maximum backoff interval between challenges to a sender that does not respond. */
 const ASK_MS_MAX = 5_000;
 /**
- * When the interval has reached this length, the sender counts as a recording, or as unable to
- * receive our challenges.
+ * Once the backoff interval reaches this value, the sender's messages are considered replays, or
+ * the sender is unable to receive challenges.
  */
 const UNANSWERED_MS = 1_600;
-/** Unproven senders that are remembered. Beyond this number the oldest is forgotten. */
+/** Maximum number of unverified senders to track. The oldest is evicted first. */
 const UNPROVEN_MAX = 500;
-/** How long challenges are collected before one message answers them all. */
+/** How long incoming challenges are collected before a single response covers them all. */
 const COLLECT_MS = 10;
-/** The shortest time between two answers. */
+/** Minimum interval between two responses. */
 const ANSWER_MS_MIN = 100;
 
 export interface ChallengeOptions {
@@ -35,7 +37,7 @@ export interface ChallengeOptions {
   readonly clock: Clock;
   readonly nonce: () => string;
   readonly send: (message: Message) => void;
-  /** The announcement to repeat after an answer. */
+  /** Returns the announcement to repeat after a response. */
   readonly announcement: () => Message | undefined;
 }
 
@@ -47,7 +49,7 @@ interface Unproven {
 export class FreshnessChallenge {
   readonly #options: ChallengeOptions;
   readonly #unproven = new Map<string, Unproven>();
-  /** Our own challenges that may still be answered, with the end of that time. */
+  /** Maps the nonce of each outstanding challenge to its expiry time. */
   readonly #asked = new Map<string, number>();
   readonly #unanswered = new Set<string>();
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -61,8 +63,8 @@ export class FreshnessChallenge {
   }
 
   /**
-   * Notes a message of an unknown incarnation and challenges it when that is due. Returns whether
-   * earlier challenges went unanswered for long.
+   * Records a message from an unknown sender incarnation, and sends a challenge if the backoff
+   * interval has elapsed. Returns true if the sender has ignored several challenges.
    */
   challenge(life: string): boolean {
     const { clock } = this.#options;
@@ -83,7 +85,7 @@ export class FreshnessChallenge {
     return isStubborn;
   }
 
-  /** Another node with the key asks for proof that we are running now. */
+  /** Schedules the response to a challenge from another authenticated node. */
   answer(nonce: string): void {
     if (this.#unanswered.size >= NONCES_MAX) return;
     this.#unanswered.add(nonce);
@@ -93,7 +95,10 @@ export class FreshnessChallenge {
     this.#answering = clock.setTimeout(this.#sendAnswer, soonMs);
   }
 
-  /** Whether one of these nonces answers a challenge of ours. Then the sender is running now. */
+  /**
+   * Returns true if one of the nonces matches an outstanding challenge, which proves that the
+   * sender is live.
+   */
   proves(life: string, nonces: readonly string[]): boolean {
     const nowMs = this.#options.clock.now();
     const isOurs = nonces.some((nonce) => nowMs <= (this.#asked.get(nonce) ?? -1));
@@ -126,8 +131,8 @@ export class FreshnessChallenge {
     const nonces = [...this.#unanswered];
     this.#unanswered.clear();
     send({ type: 'wire.proof', district, nonces });
-    // The announcement follows a little later: networks reorder close datagrams, and before the
-    // proof it would be ignored.
+    // Delay the announcement slightly. Networks reorder closely spaced datagrams, and an
+    // announcement that arrives before the proof is ignored.
     this.#announcing = clock.setTimeout(() => {
       const again = announcement();
       if (again) send(again);

@@ -1,11 +1,12 @@
 /**
- * Tells messages that other nodes wait for from those that can be spared, because they are repeated
- * anyway. The latter are dropped first when there is too much to send or to receive.
+ * Separates high-priority messages, which other nodes are waiting for, from low-priority messages,
+ * which are repeated anyway. Under overload, low-priority messages are dropped first, both when
+ * sending and when receiving.
  */
 
 /**
- * Elections, log replication, leases, the founding of a group, and messages about the end of an
- * incarnation.
+ * High-priority message types: elections, log replication, leases, cluster bootstrap, and messages
+ * that decide whether an incarnation has ended.
  */
 const NEEDED: ReadonlySet<string> = new Set([
   'election.poll',

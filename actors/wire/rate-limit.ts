@@ -1,21 +1,24 @@
 /**
- * Limits how many messages a node accepts from each peer in the view, and from all other senders
- * together, before a machine sees them. One sender's flood must not delay the messages of the
- * others.
+ * Rate-limits incoming messages before they reach the machines, so that a flood from one sender
+ * cannot delay the others. Each peer in the membership view has its own limit, and all other
+ * senders share one.
  *
- * Messages that other nodes wait for have a limit of their own, so that votes and acknowledgements
- * are never dropped because of less important ones. Only authentic and new messages are counted;
- * otherwise an attacker could silence a peer by replaying its messages.
+ * High-priority messages have a separate limit, so that votes and acknowledgements are never
+ * dropped because of less important traffic. Only authentic, non-duplicate messages count towards a
+ * limit; otherwise an attacker could block a peer by replaying its messages.
  */
 import { isNeeded } from './message-priority.ts';
 
-/** For each peer: ten times what the busiest node of the largest district sends. */
+/**
+ * Per-peer limit for low-priority messages: ten times the rate of the busiest node in the largest
+ * district.
+ */
 const OTHERS = { aSecond: 500, atOnce: 1_000 };
-/** For each peer, messages that others wait for: more than a log can take. */
+/** Per-peer limit for high-priority messages, set above the maximum throughput of the log. */
 const NEEDED = { aSecond: 20_000, atOnce: 40_000 };
 /**
- * All senders outside the view together: enough for a district of a thousand nodes that start at
- * once.
+ * Shared limit for all senders outside the membership view. It is sufficient for a thousand nodes
+ * that start simultaneously.
  */
 const STRANGERS = { aSecond: 1_000, atOnce: 2_000 };
 
@@ -25,7 +28,10 @@ interface Sender {
 }
 
 export class RateLimit {
-  /** Only peers in the view have an entry, because an unknown sender may use any name. */
+  /**
+   * Only peers in the membership view have their own buckets, because an unknown sender can claim
+   * any id.
+   */
   readonly #senders = new Map<string, Sender>();
   readonly #now: () => number;
   readonly #strangers: TokenBucket;
@@ -46,7 +52,7 @@ export class RateLimit {
     this.#senders.delete(peer);
   }
 
-  /** Whether one more message of this type is accepted from this sender. */
+  /** Consumes a token for a message. Returns false if the sender has exceeded its limit. */
   allows(from: string, type: string): boolean {
     const sender = this.#senders.get(from);
     const bucket = sender && (isNeeded(type) ? sender.needed : sender.others);
@@ -59,7 +65,10 @@ export interface Rate {
   readonly atOnce: number;
 }
 
-/** A token bucket. It refills with time. */
+/**
+ * A token bucket that refills continuously at `aSecond` tokens per second, up to a burst size of
+ * `atOnce`.
+ */
 export class TokenBucket {
   readonly #rate: Rate;
   #left: number;

@@ -1,13 +1,14 @@
 /**
- * Counts rejected messages by reason and source, and logs each reason at most once a second. A log
- * that strangers can flood hides what matters, and logging must not cost more than rejecting.
+ * Counts rejected messages by reason and source, and logs each reason at most once per second.
+ * Otherwise an attacker could flood the log and hide important entries, and logging would cost more
+ * than rejecting.
  */
 
 import type { Fault } from '../../protocol/cluster/codec.ts';
 
 /**
- * Why a message was rejected. The list is fixed, so that the number of counters is bounded. The
- * values are protocol constants (metric labels and journal codes): do not reword them.
+ * The reason why a message was rejected. The list is fixed, so that the number of counters is
+ * bounded. The values are protocol constants (metric labels and journal codes): do not reword them.
  */
 export type RejectionReason =
   | 'too long'
@@ -25,15 +26,21 @@ export type RejectionReason =
   | 'no operator';
 
 const LOG_MS_MIN = 1000;
-/** Sources that are counted separately for each reason. All others are counted together. */
+/**
+ * Maximum number of sources that are counted separately per reason. Further sources share one
+ * counter.
+ */
 const SOURCES_MAX = 100;
 const OTHERS = 'others';
 
 export interface Rejection {
   readonly why: RejectionReason;
-  /** Who sent it: a host, or a node when the message was authenticated that far. */
+  /**
+   * The sender: a node id if the message passed authentication and decoding, otherwise a host
+   * address.
+   */
   readonly source: string;
-  /** A text for people, computed only when it is logged. */
+  /** Returns a human-readable explanation. Only called if the rejection is logged. */
   readonly detail: () => string;
 }
 
@@ -67,10 +74,14 @@ export class RejectionLog {
     }
     const more = told?.untold ?? 0;
     this.#logged.set(why, { atMs: nowMs, untold: 0 });
-    report(more > 0 ? `${detail()} (and ${more} more like it since)` : detail(), source, why);
+    report(
+      more > 0 ? `${detail()} (and ${more} similar since the last report)` : detail(),
+      source,
+      why,
+    );
   }
 
-  /** The number of rejected messages so far, by reason and source. */
+  /** Returns the total number of rejected messages by reason and source. */
   counts(): { readonly why: RejectionReason; readonly source: string; readonly count: number }[] {
     return [...this.#counts].flatMap(([why, sources]) =>
       [...sources].map(([source, count]) => ({ why, source, count })),
@@ -89,8 +100,8 @@ export class RejectionLog {
 }
 
 /**
- * The most repeated messages that are reported to the journal in a second. Their sender must not be
- * able to fill the journal.
+ * Maximum number of duplicate messages to journal per second, so that a sender cannot flood the
+ * journal.
  */
 const REPORTS_MAX = 20;
 const WITHIN_MS = 1000;
@@ -100,7 +111,7 @@ export class ReportLimit {
   #count = 0;
   #omitted = 0;
 
-  /** Whether one more may be reported now. */
+  /** Counts a report and returns true if it is within the current second's limit. */
   isDue(nowMs: number): boolean {
     if (nowMs - this.#sinceMs >= WITHIN_MS) {
       this.#omitted = Math.max(0, this.#count - REPORTS_MAX);
@@ -111,7 +122,7 @@ export class ReportLimit {
     return this.#count <= REPORTS_MAX;
   }
 
-  /** How many were left out in the second before. A second call returns 0. */
+  /** Returns and resets the number of reports that were suppressed in the previous interval. */
   takeOmitted(): number {
     const untold = this.#omitted;
     this.#omitted = 0;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a message is new or a replay: by the counter of its sender, and with keys also by
- * a challenge to every sender that is not remembered.
+ * Detects replayed messages by the sender's message counter. With keys, every unknown sender must
+ * also respond to a freshness challenge.
  */
 import type { Decoded } from '../../protocol/cluster/codec.ts';
 import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
@@ -14,16 +14,21 @@ type ReceivedMessage = DecodedMessage['message'];
 type Standing = 'new' | 'repeated' | 'unproven' | 'neither';
 
 /**
- * A running node sends something new more often than this: the time of a few heartbeats, in
- * milliseconds.
+ * A live node sends a new message at least this often. The value covers a few heartbeat intervals.
  */
 const SILENT_MS = 1_000;
 
-/** Narrows a message whose type has been checked. It has all fields but `at`. */
+/**
+ * Narrows a message whose `type` the caller has already checked. The result has all fields except
+ * `at`.
+ */
 export const messageAs = <K extends Heard['type']>(message: object): HeardAs<K> =>
   message as HeardAs<K>;
 
-/** Messages between the wires of nodes, which no machine handles. */
+/**
+ * Returns true for challenge and proof messages, which the network actor handles without involving
+ * a machine.
+ */
 export const isForWire = ({ type }: ReceivedMessage): boolean =>
   type === 'wire.challenge' || type === 'wire.proof';
 
@@ -31,16 +36,18 @@ export class ReplayCheck {
   readonly #windows: ReplayWindows;
   readonly #challenge: FreshnessChallenge | undefined;
 
-  /** `proof`: challenges unknown senders. Only with keys. */
+  /** `proof` challenges unknown senders, and is undefined if the node has no keys. */
   constructor(now: () => number, proof: FreshnessChallenge | undefined) {
     this.#windows = new ReplayWindows(now);
     this.#challenge = proof;
   }
 
   /**
-   * `new`: for the machines. `repeated`: received before. `unproven`: the sender left several
-   * challenges unanswered. `neither`: the message is for the wire alone, or its sender is not
-   * proven yet.
+   * Classifies a message:
+   * - `new`: the message should be delivered to the machines.
+   * - `repeated`: the message was received before.
+   * - `unproven`: the sender has ignored several challenges.
+   * - `neither`: the message is a challenge or proof, or its sender is not verified yet.
    */
   check({ message, counter, life }: DecodedMessage, { via }: Origin): Standing {
     const proof = this.#challenge;
@@ -53,13 +60,14 @@ export class ReplayCheck {
         this.#takeChallenge(message, proof);
         return standing;
       }
-      // An incarnation without new messages: either this is a replay, or an attacker has sent a
-      // counter far ahead, after which the real sender would be ignored for ever. So it is
-      // challenged like an unknown sender.
+      // If an incarnation sends only old counters, either its messages are replays, or an attacker
+      // has sent a counter far ahead that would block the real sender forever. In both cases,
+      // challenge the incarnation like an unknown sender.
       if (!this.#windows.isSilent(life, SILENT_MS)) return 'repeated';
     }
     this.#takeChallenge(message, proof);
-    // A connection cannot carry a message from before it was made, so no proof is needed.
+    // A connection cannot carry messages from before it was established, so only multicast messages
+    // need a proof.
     if (via === 'all' && !isProof(message, life, proof)) {
       return proof.challenge(life) ? 'unproven' : 'neither';
     }

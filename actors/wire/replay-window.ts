@@ -1,36 +1,36 @@
 /**
- * Recognises repeated messages by the counter of each sender's incarnation. A sender's datagrams
- * and connections overtake each other, so the node remembers a window of counters, as in RFC 4303,
- * section 3.4.3, and not just the highest. An incarnation has one counter for all groups that it
- * joins one after another, so a message from one group is not new in the next.
+ * Detects duplicate messages by the counter of each sender incarnation. Messages sent over
+ * datagrams and connections can arrive out of order, so the node keeps a sliding window of counters
+ * (RFC 4303, section 3.4.3) instead of only the highest one. An incarnation uses one counter across
+ * all clusters that it joins, so a message from one cluster cannot be replayed in the next.
  */
 const WINDOW = 1024;
-/** Incarnations that are remembered. The one that was silent for longest is forgotten first. */
+/** Maximum number of incarnations to track. The least recently active one is evicted first. */
 const INCARNATIONS_MAX = 2000;
 
 /**
- * One bit for each counter of the window: whether it was received. Its place is the counter modulo
- * the size.
+ * A bitmap of the received counters in a sliding window. The bit position is the counter modulo the
+ * window size.
  */
 class Window {
-  /** The last use, as the number of messages received until then. */
+  /** The total number of received messages when this window was last used, for LRU eviction. */
   usedAt = 0;
-  /** The last use, on the clock. */
+  /** The time at which this window was last used. */
   usedMs = 0;
   readonly #seen = new Uint32Array(WINDOW / 32);
   #highest: number;
 
-  /** `isAfter`: only counters above `highest` are new. */
+  /** If `rejectsEarlier` is true, only counters above `highest` are accepted as new. */
   constructor(highest: number, isAfter: boolean) {
     this.#highest = highest;
     if (isAfter) this.#seen.fill(0xffff_ffff);
   }
 
-  /** Whether `counter` is new. Marks it as received. */
+  /** Marks a counter as received. Returns true if the counter is new. */
   take(counter: number): boolean {
     if (counter <= this.#highest - WINDOW) return false;
     if (counter - this.#highest >= WINDOW) this.#seen.fill(0);
-    // The bits of counters that leave the window are cleared for the new ones.
+    // Clear the bits of the counters that leave the window, so that new counters can reuse them.
     else for (let k = this.#highest + 1; k < counter; k += 1) this.#clear(k);
     const place = counter % WINDOW;
     const bit = 1 << (place & 31);
@@ -56,7 +56,7 @@ export class ReplayWindows {
     this.#now = now;
   }
 
-  /** Whether this message was not received before. Marks it as received. */
+  /** Marks a message as received. Returns true if it was not received before. */
   isNew(life: string, counter: number): boolean {
     const window = this.#windows.get(life) ?? this.#open(life, counter);
     if (!window.take(counter)) return false;
@@ -64,20 +64,23 @@ export class ReplayWindows {
     return true;
   }
 
-  /** Whether anything of this incarnation is remembered. */
+  /** Returns true if a window exists for this sender incarnation. */
   knows(life: string): boolean {
     return this.#windows.has(life);
   }
 
-  /** Whether a remembered incarnation has sent nothing new for this long. */
+  /**
+   * Returns true if a tracked incarnation has sent no new message for more than `forMs`
+   * milliseconds.
+   */
   isSilent(life: string, forMs: number): boolean {
     const window = this.#windows.get(life);
     return window !== undefined && this.#now() - window.usedMs > forMs;
   }
 
   /**
-   * The incarnation is proven to run now. Only messages after this one count as new, because
-   * earlier ones may be replays.
+   * Starts a new window for an incarnation that has proved to be live. Only later counters are
+   * accepted, because earlier ones may be replays.
    */
   begin(life: string, counter: number): void {
     this.#windows.delete(life);

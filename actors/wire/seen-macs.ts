@@ -1,6 +1,6 @@
 /**
- * Remembers the MACs of the last valid messages. Networks and attackers repeat datagrams, and
- * recognising a repetition costs a tenth of verifying it again.
+ * Caches the MACs of recent valid messages. Networks and attackers duplicate datagrams, and a cache
+ * lookup costs a tenth of verifying the MAC again.
  */
 import {
   SEAL_CHARS,
@@ -8,19 +8,19 @@ import {
   TAG_CHARS,
 } from '../../protocol/cluster/message-authentication.ts';
 
-/** Enough for some minutes of a district's datagrams. */
+/** Cache capacity, sufficient for several minutes of a district's datagrams. */
 const MACS_MAX = 8_192;
 const TAG_AT = TAG_CHARS + SEAL_CLOSING.length;
 
 export class SeenMacs {
   readonly #known = new Set<string>();
-  /** The same MACs in a ring buffer, by age. */
+  /** The cached MACs in a ring buffer, in insertion order. */
   readonly #order: string[] = [];
   #next = 0;
 
   /**
-   * Whether a message with this MAC was verified. A changed message with the same MAC would not
-   * have passed.
+   * Returns true if a message with the same MAC was already verified. A modified message with that
+   * MAC would fail verification, so it can be dropped too.
    */
   has(bytes: Uint8Array): boolean {
     return bytes.length > SEAL_CHARS && this.#known.has(tagOf(bytes));
@@ -36,7 +36,7 @@ export class SeenMacs {
   }
 }
 
-/** The MAC at the end of a message. */
+/** Extracts the MAC from the end of a message. */
 const tagOf = (bytes: Uint8Array): string => {
   const from = bytes.length - TAG_AT;
   return String.fromCharCode(...bytes.subarray(from, from + TAG_CHARS));

@@ -1,12 +1,12 @@
 /**
- * Connects a node to a transport: incoming bytes become events, and outgoing events become bytes.
- * Everything from outside is limited, verified and decoded in `admission.ts` before a machine sees
- * it. Rejected messages are counted and logged, and never cause an exception.
+ * The network actor, which connects a node to a transport. It decodes incoming bytes into events
+ * and encodes outgoing messages. `admission.ts` rate-limits, verifies and decodes all input before
+ * a machine receives it. Rejected messages are counted and logged, and never cause an exception.
  *
- * A message to all nodes that does not fit a datagram is sent to each known peer over TCP.
- * Fragments were rejected, because the loss of one loses the whole message. Under load, short
- * messages with entries take that way as well: a datagram would overtake the batch before it, and
- * the backup would drop it, ask for both again and fall behind.
+ * A multicast message that does not fit in a datagram is sent to each known peer over TCP.
+ * Fragmentation was rejected, because losing one fragment loses the whole message. Under load,
+ * short replication messages also use TCP. Otherwise a datagram would overtake the preceding batch,
+ * and the follower would drop it, request both again and fall behind.
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node.ts';
@@ -36,7 +36,7 @@ import { FreshnessChallenge } from './freshness-challenge.ts';
 import { isNeeded } from './message-priority.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
 
-/** The event types that the wire handles. */
+/** The event types that the network actor handles. */
 export const wireEvents = [
   'wire.send',
   'membership.sighted',
@@ -47,18 +47,24 @@ export const wireEvents = [
   'storage.reset',
 ] as const;
 
-/** Peers whose address is remembered. */
+/** Maximum number of peer addresses to store. */
 const ADDRESSES_MAX = 2000;
-/** So many entries in a row of batches are load. The founding of a group has fewer. */
+/**
+ * Minimum number of entries in consecutive oversized batches that counts as high load. Cluster
+ * bootstrap produces fewer.
+ */
 const LOAD_ENTRIES_MIN = 32;
-/** Load ends when no batch was too long for a datagram for so long. In milliseconds. */
+/** High load ends when no batch has exceeded the datagram size for this long. */
 const LOAD_PAUSE_MS = 200;
-/** With more peers, short messages over TCP would cost more than they save. */
+/**
+ * Maximum number of peers for which short replication messages switch to TCP under load. With more
+ * peers, the switch costs more than it saves.
+ */
 const LOAD_PEERS_MAX = 16;
 /**
- * What an observer may send. It takes no part in the group, but it may fetch the state, ask for the
- * time, propose commands, and pass on forecasts of other districts. No node counts any of these
- * messages.
+ * The message types that an observer may send. An observer is not a cluster member, but it may
+ * fetch the state, request the time, propose commands and forward forecasts from other districts.
+ * None of these messages counts towards a quorum.
  */
 const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'wire.challenge',
@@ -77,20 +83,26 @@ const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
 export interface WireOptions {
   readonly transport: Transport;
   readonly clock: Clock;
-  /** Unix seconds for the header. They are for people; no decision depends on them. */
+  /**
+   * Returns the Unix time in seconds for message headers. The value is informational; no decision
+   * depends on it.
+   */
   readonly timestamp: () => number;
-  /** How bytes become messages. */
+  /** Decodes received bytes into a message. */
   readonly decode: typeof decode;
-  /** With keys: outgoing messages are authenticated, and all others are rejected. */
+  /**
+   * The message authenticator. If set, outgoing messages are authenticated, and incoming messages
+   * that fail verification are rejected.
+   */
   readonly seal?: Seal | undefined;
   readonly deliver: Deliver;
-  /** The index of the last entry in the node's log. */
+  /** Returns the index of the last entry in the node's log. */
   readonly logEnd: () => number;
-  /** Called when the transport cannot be opened. The node fails. */
+  /** Called if the transport cannot be opened, which is fatal for the node. */
   readonly fail: (message: string) => void;
-  /** Something an operator should know. */
+  /** Called with non-fatal errors that an operator should see. */
   readonly trouble: (message: string) => void;
-  /** Receives, at the start, the function that counts rejected messages. */
+  /** Called once at startup with a function that returns the counts of rejected messages. */
   readonly rejections?: (counts: RejectionLog['counts']) => void;
 }
 
@@ -101,7 +113,7 @@ export const wireActor = (options: WireOptions) =>
       try {
         wire.take(event);
       } catch (error) {
-        // XState cleans up after actors that stop, but not after those that fail.
+        // XState runs the cleanup function when an actor stops, but not when it throws.
         wire.close();
         throw error;
       }
@@ -109,7 +121,6 @@ export const wireActor = (options: WireOptions) =>
     return () => wire.close();
   });
 
-/** An encoded message. */
 interface EncodedMessage {
   readonly type: Message['type'];
   readonly counter: number;
@@ -122,14 +133,17 @@ class Wire {
   readonly #addresses = new Map<string, Address>();
   readonly #admission: Admission;
   readonly #challenge: FreshnessChallenge | undefined;
-  /** The last announcement, to be repeated after a challenge. */
+  /** The last announcement, which is repeated after responding to a challenge. */
   #announcement: Message | undefined;
   #counter = 0;
-  /** The entries of the last row of batches that were too long for a datagram, and its end. */
+  /**
+   * The number of entries in the latest run of oversized batches, and the time at which that run
+   * expires.
+   */
   #load = { entries: 0, untilMs: 0 };
   #port: Port | undefined;
   #isClosed = false;
-  /** The node has given up its store and sends nothing more. */
+  /** True after the node has reset its store. The node then sends no more messages. */
   #isMute = false;
   readonly #repeatReports = new ReportLimit();
 
@@ -212,9 +226,7 @@ class Wire {
     const bytes = this.#authenticated(message, encode(message, sender));
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
-      this.#options.trouble(
-        `${message.type} needs ${bytes.length} bytes, which is too many to send`,
-      );
+      this.#options.trouble(`${message.type} is too large to send: ${bytes.length} bytes`);
       return;
     }
     const letter = { type: message.type, counter, bytes };
@@ -236,7 +248,7 @@ class Wire {
     return false;
   }
 
-  /** Sends by multicast, or to every known peer. */
+  /** Sends a message by multicast, or over TCP to every known peer. */
   #sendAll(letter: EncodedMessage, isDatagram: boolean): void {
     if (isDatagram) {
       this.#port?.sendAll(letter.bytes, !isNeeded(letter.type));
@@ -272,7 +284,7 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter } = admitted;
-    // `decode` may share one message among several nodes, so the message is copied.
+    // `decode` may share one message object among several nodes, so the message is copied.
     const heard = stamped(message, at);
     (heard as { counter?: number }).counter = counter;
     this.#options.deliver(heard as Heard);

@@ -1,14 +1,14 @@
 /**
- * Fingerprints of plain values, to detect that two nodes hold different ones. They consist of two
- * lanes of 32-bit FNV-1a. The protocol's digest does the same with 64 bits, but is far too slow for
- * every event of a city. Each object is fingerprinted once, because the values in machines are
- * immutable.
+ * Computes fingerprints of plain values, to detect when two nodes hold different values. A
+ * fingerprint consists of two 32-bit FNV-1a lanes. The protocol's 64-bit digest serves the same
+ * purpose, but is far too slow to run on every simulated event. Fingerprints are cached per object,
+ * because values in machines are immutable.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 
 const known = new WeakMap<object, string>();
 
-/** Equal for values whose JSON is equal. */
+/** Returns a fingerprint that is equal for values with equal JSON. */
 export const fingerprint = (value: object): string => {
   const before = known.get(value);
   if (before !== undefined) return before;
@@ -18,8 +18,8 @@ export const fingerprint = (value: object): string => {
 };
 
 /**
- * The fingerprint of the replicated state. Most of its parts stay the same from one entry to the
- * next, so their fingerprints are reused.
+ * Returns the fingerprint of the replicated state. Most parts of the state do not change between
+ * log entries, so their cached fingerprints are reused.
  */
 export const fingerprintOfState = ({ voters, members, plan }: State): string =>
   `${fingerprint(voters)} ${fingerprintOfMembers(members)} ${plan ? fingerprint(plan) : '-'}`;

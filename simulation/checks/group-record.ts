@@ -1,12 +1,12 @@
 /**
- * What the invariants have observed of one group. Votes, leaders and committed entries must hold
- * for ever, so they are remembered.
+ * The history that the invariant checker records for one cluster. Votes, leaders and committed
+ * entries must never change, so they are retained for the whole run.
  */
 import type { Log } from '../../machines/consensus/log.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 
-/** One incarnation of a node, as far as the invariants look into it. */
+/** The view of one node incarnation that the invariant checker needs. */
 export interface ObservedNode {
   readonly id: string;
   readonly store: string;
@@ -16,27 +16,29 @@ export interface ObservedNode {
   now(): number;
 }
 
-/** Everything observed of one group. */
+/** The recorded history of one cluster. */
 export interface GroupRecord {
   readonly name: string;
-  /** Leaders by term: the node and its incarnation. */
+  /** The node id and incarnation of each term's leader. */
   readonly leaders: Map<number, string>;
   readonly votes: Map<string, string>;
   readonly committed: Map<number, { term: number; inTerm: number; command: string }>;
   lastCommitted: number;
-  /** By index and term: the command, and the term of the entry before. */
+  /**
+   * Each log entry's command fingerprint and the term of its predecessor, keyed by index and term.
+   */
   readonly entries: Map<number, { command: string; prevTerm: number }>;
   readonly states: Map<number, string>;
-  /** The greatest index that a read under a lease has seen, and the number of such reads. */
+  /** The highest log index that a lease-based read has returned. */
   readTo: number;
   reads: number;
-  /** Every configuration of voters that some node has held since the last committed one. */
+  /** Every voter configuration that any node has used since the last committed configuration. */
   readonly configurations: Map<string, { index: number; voters: readonly Voter[] }>;
 }
 
 const TERMS_MAX = 2 ** 20;
 
-/** The key of an entry, from its index and its term. */
+/** Combines a log entry's index and term into a map key. */
 export const keyOf = (index: number, term: number): number => index * TERMS_MAX + term;
 
 export const newRecord = (name: string): GroupRecord => ({
@@ -52,7 +54,7 @@ export const newRecord = (name: string): GroupRecord => ({
   configurations: new Map(),
 });
 
-/** A committed change of voters replaces all earlier configurations. */
+/** Removes the voter configurations that a committed change at `index` supersedes. */
 export const dropConfigurationsBefore = (
   known: GroupRecord['configurations'],
   index: number,
@@ -60,7 +62,10 @@ export const dropConfigurationsBefore = (
   for (const [key, configuration] of known) if (configuration.index < index) known.delete(key);
 };
 
-/** Which entry, committed in an earlier term, a leader of `term` lacks; undefined if it has all. */
+/**
+ * Describes the first entry that was committed in an earlier term but is missing from the log of
+ * the leader of `term`. Returns undefined if the log is complete.
+ */
 export const describeMissingEntry = (
   { committed, lastCommitted }: GroupRecord,
   term: number,
@@ -71,7 +76,7 @@ export const describeMissingEntry = (
     if (!entry || entry.inTerm >= term) continue;
     const held = log?.entries[index - log.offset - 1]?.term;
     if (held === entry.term) continue;
-    const has = held === undefined ? 'nothing there' : `an entry of term ${held}`;
+    const has = held === undefined ? 'no entry' : `an entry of term ${held}`;
     return `has ${has} instead of entry ${index} of term ${entry.term}`;
   }
   return undefined;

@@ -1,11 +1,11 @@
 /**
- * Watches a simulated city and reports violated invariants. Every event is checked, but only
- * against the invariants that it can violate. The checks use the facts that nodes emit and the
- * contents of their disks.
+ * Checks the invariants of a simulation and records violations. Each event is checked only against
+ * the invariants that it can violate. The checks use the events that nodes emit and the contents of
+ * their disks.
  *
- * The invariants of the log are those of Raft's figure 3 (Ongaro and Ousterhout 2014): election
- * safety, log matching, leader completeness and state machine safety. In addition, a node votes
- * once in a term and only after the vote is on its disk, acknowledges only what is on its disk, and
+ * The log invariants are those in figure 3 of the Raft paper (Ongaro and Ousterhout 2014): election
+ * safety, log matching, leader completeness and state machine safety. In addition, a node votes at
+ * most once per term and only after persisting the vote, acknowledges only persisted entries, and
  * never lights conflicting lamps.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
@@ -24,29 +24,34 @@ import {
 } from './group-record.ts';
 import { RightOfWayWatch, rightOfWayInvariants } from './right-of-way-invariants.ts';
 
-/** The name of each invariant and what it demands. */
+/** Maps the name of each invariant to its description. The names are stable identifiers. */
 export const invariants = {
-  'one leader a term': 'at most one node leads a group in one term',
+  'one leader a term': 'a cluster has at most one leader per term',
   'one vote a term':
-    'a voter gives at most one vote in a term, and it is on disk before it is cast',
-  'acknowledged is durable': 'what a node acknowledges is on its disk',
-  'committed is final': 'a committed entry is the same on every node, for ever',
-  'leaders are complete': 'a leader holds every entry that was committed in an earlier term',
-  'logs match': 'entries of one index and term are equal, and so is the term before them',
-  'states agree': 'nodes that have applied as many entries have the same state',
+    'a voter casts at most one vote per term, and persists the vote before sending it',
+  'acknowledged is durable': 'a node acknowledges only entries that it has persisted',
+  'committed is final': 'a committed entry is identical on every node and never changes',
+  'leaders are complete':
+    'a leader’s log contains every entry that was committed in an earlier term',
+  'logs match':
+    'entries with the same index and term are identical, and so are the terms of their predecessors',
+  'states agree': 'nodes that have applied the same number of entries have the same state',
   'leased reads never go back':
-    'a read under a lease sees at least what every such read before it saw, whoever answers',
+    'a lease-based read never returns an older state than an earlier read, on any node',
   ...rightOfWayInvariants,
-  'lamps are safe': 'no conflicting signal groups are lit, and every change takes its time',
-  'nodes do not fail': 'no part of a node ever throws',
-  'nodes come to rest': 'a node waits between what it does: its timers do not ring on and on',
-  'it settles': 'after the last fault there is soon one view, one leader and progress',
+  'lamps are safe':
+    'conflicting signal groups are never lit together, and all minimum times are observed',
+  'nodes do not fail': 'no actor of a node throws an exception',
+  'nodes come to rest': 'a node never enters a busy loop of timers',
+  'it settles':
+    'soon after the last fault, all nodes agree on the membership and the leader, and make progress',
 } as const;
 export type InvariantName = keyof typeof invariants;
 
+/** A violation of an invariant, with the node that caused it and an explanation. */
 export interface Violation {
   readonly invariant: InvariantName;
-  /** Virtual milliseconds. */
+  /** The virtual time of the violation, in milliseconds. */
   readonly t: number;
   readonly node: string;
   readonly message: string;
@@ -54,15 +59,17 @@ export interface Violation {
 
 type Message = Extract<Emitted, { type: 'wire.send' }>['message'];
 
+/** The invariant checker of a simulation, available as `simulation.invariants`. */
 export class Invariants {
+  /** The recorded history of each cluster, keyed by cluster id. */
   readonly groups = new Map<string, GroupRecord>();
   readonly violations: Violation[] = [];
-  /** The invariants of shared intersections. */
+  /** The checker for the right-of-way invariants of shared intersections. */
   readonly streets: RightOfWayWatch;
   readonly #now: () => number;
   readonly #judge: ReturnType<typeof createJudge>;
   readonly #groupOf = new Map<string, GroupRecord>();
-  /** The log of each node at its last check. */
+  /** Each node's log as of its last check. */
   readonly #logs = new Map<string, Replica['log']>();
   #unsafeCount = 0;
 
@@ -72,14 +79,17 @@ export class Invariants {
     this.streets = new RightOfWayWatch(intersections, now, (...found) => this.violate(...found));
   }
 
-  /** A node starts its next incarnation. It has no group until it reports one. */
+  /**
+   * Resets the tracked state when a node starts a new incarnation. The node has no cluster until it
+   * reports one.
+   */
   started({ id }: Pick<ObservedNode, 'id'>): void {
     this.streets.started(id);
     this.#groupOf.delete(id);
     this.#logs.delete(id);
   }
 
-  /** Checks the next event of a node's bus. */
+  /** Checks the next event on a node's bus. */
   heard(node: ObservedNode, event: Emitted): void {
     if (event.type === 'genesis.formed') this.#groupOf.set(node.id, this.#record(event.group));
     const group = this.#groupOf.get(node.id);
@@ -108,6 +118,7 @@ export class Invariants {
     }
   }
 
+  /** Checks a lamp change. `byHardware` is true if the hardware flashed without the driver. */
   lamps(seen: LampsSeen, node: string, byHardware = false): void {
     if (byHardware) this.streets.slept(node);
     this.streets.lamps(seen.intersection, seen.lamps, node);
@@ -116,11 +127,13 @@ export class Invariants {
     const last = unsafe.at(-1);
     const isFound = unsafe.length > this.#unsafeCount;
     this.#unsafeCount = unsafe.length;
-    // Hardware that no driver serves must flash red at once, even before a minimum green has ended.
+    // Without a running driver, the hardware must flash red immediately, even during a minimum
+    // green.
     if (!isFound || !last || byHardware) return;
     this.violate('lamps are safe', node, `${last.intersection}: ${last.message}`);
   }
 
+  /** Records a violation at the current virtual time. */
   violate(invariant: InvariantName, node: string, message: string): void {
     this.violations.push({ invariant, t: this.#now(), node, message });
   }
@@ -140,8 +153,12 @@ export class Invariants {
     else if (message.type === 'election.vote' && message.granted) {
       this.#checkVote(node, group, message.term, String(to));
     } else if (message.type === 'replica.ack' && message.index > node.disk.lastIndex()) {
-      const durable = `its disk ends at ${node.disk.lastIndex()}`;
-      this.violate('acknowledged is durable', node.id, `acknowledged ${message.index}, ${durable}`);
+      const durable = `but its persisted log ends at index ${node.disk.lastIndex()}`;
+      this.violate(
+        'acknowledged is durable',
+        node.id,
+        `acknowledged index ${message.index}, ${durable}`,
+      );
     }
   }
 
@@ -157,8 +174,8 @@ export class Invariants {
     const isKept =
       kept && (kept.term > term || (kept.term === term && kept.votedFor === candidate));
     if (isKept) return;
-    const held = kept ? `${kept.votedFor} in term ${kept.term}` : 'no vote';
-    const message = `voted for ${candidate} in term ${term}, but its disk holds ${held}`;
+    const held = kept ? `a vote for ${kept.votedFor} in term ${kept.term}` : 'no vote';
+    const message = `voted for ${candidate} in term ${term}, but has persisted ${held}`;
     this.violate('one vote a term', node.id, message);
   }
 
@@ -170,18 +187,22 @@ export class Invariants {
     const known = group.leaders.get(term);
     if (leader !== node.id) {
       if (known === undefined || known.startsWith(`${leader} `)) return;
-      const message = `follows ${leader} in term ${term}, but ${known} leads it`;
+      const message = `follows ${leader} in term ${term}, but the leader of that term is ${known}`;
       this.violate('one leader a term', node.id, message);
       return;
     }
     const life = `${node.id} ${node.incarnation}`;
     group.leaders.set(term, known ?? life);
     if (known !== undefined && known !== life) {
-      this.violate('one leader a term', node.id, `leads term ${term}, but so did ${known}`);
+      this.violate(
+        'one leader a term',
+        node.id,
+        `is the leader of term ${term}, but so was ${known}`,
+      );
     }
     const lack = describeMissingEntry(group, term, node.replica()?.log);
     if (lack !== undefined) {
-      this.violate('leaders are complete', node.id, `leads term ${term}, but ${lack}`);
+      this.violate('leaders are complete', node.id, `is the leader of term ${term}, but ${lack}`);
     }
   }
 
@@ -198,12 +219,12 @@ export class Invariants {
       group.lastCommitted = Math.max(group.lastCommitted, index);
       if (command.kind === 'voters.change') dropConfigurationsBefore(group.configurations, index);
     } else if (known.term !== term || known.command !== print) {
-      const message = `committed entry ${index} of term ${term}, but term ${known.term} was committed there`;
+      const message = `committed entry ${index} of term ${term}, but an entry of term ${known.term} was already committed at that index`;
       this.violate('committed is final', node.id, message);
     }
   }
 
-  /** Checks the log and the state of a node after either has changed. */
+  /** Checks a node's log and replicated state after either has changed. */
   #checkReplica(node: ObservedNode, group: GroupRecord): void {
     const replica = node.replica();
     if (!replica) return;
@@ -215,13 +236,17 @@ export class Invariants {
     const known = group.states.get(commit);
     if (known === undefined) group.states.set(commit, print);
     else if (known !== print) {
-      this.violate('states agree', node.id, `has another state than others at entry ${commit}`);
+      this.violate(
+        'states agree',
+        node.id,
+        `has a different state from other nodes at index ${commit}`,
+      );
     }
   }
 
   #checkRead(node: ObservedNode, group: GroupRecord, index: number): void {
     if (index < group.readTo) {
-      const message = `answers a read with entry ${index}, after one that saw ${group.readTo}`;
+      const message = `served a read at index ${index} after an earlier read at index ${group.readTo}`;
       this.violate('leased reads never go back', node.id, message);
     }
     group.readTo = Math.max(group.readTo, index);
@@ -237,7 +262,7 @@ export class Invariants {
     for (let k = log.entries.length - 1; k >= 0; k -= 1) {
       const entry = log.entries[k] as Entry;
       const index = log.offset + k + 1;
-      // This entry and all before it were checked last time and are unchanged.
+      // This entry and all earlier ones were covered by the previous check and have not changed.
       if (entry === was(index)) return;
       const prevTerm = log.entries[k - 1]?.term ?? log.offsetTerm;
       const command = fingerprint(entry.command);
@@ -245,8 +270,11 @@ export class Invariants {
       const known = group.entries.get(key);
       if (!known) group.entries.set(key, { command, prevTerm });
       else if (known.command !== command || known.prevTerm !== prevTerm) {
-        const what = known.command === command ? `after term ${prevTerm}` : 'with another command';
-        this.violate('logs match', node.id, `holds entry ${index} of term ${entry.term} ${what}`);
+        const what =
+          known.command === command
+            ? `after an entry of term ${prevTerm}`
+            : 'with a different command';
+        this.violate('logs match', node.id, `has entry ${index} of term ${entry.term} ${what}`);
         return;
       }
     }

@@ -1,10 +1,10 @@
 /**
- * Checks the lamps of shared intersections across all their cabinets, although no cabinet sees
- * another. There is no tolerance for late timestamps, because virtual time has none.
+ * Checks the lamps of shared intersections across all of their cabinets, which cannot observe each
+ * other. The checks allow no tolerance for late timestamps, because virtual time is exact.
  *
- * The checks know the exact time of each timescale, which is the clock of the leader that keeps it,
- * and every right of way that any node considers committed. They therefore detect a lamp outside
- * its right of way long before two conflicting lamps are lit.
+ * The checker has access to the exact time of each timescale (the clock of the leader that
+ * maintains it) and to every right of way that any node considers committed. It therefore detects a
+ * lamp that is lit outside its right of way long before two conflicting lamps are lit together.
  */
 import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -20,31 +20,32 @@ type Granted = Pick<GrantRights, 'intersection' | 'term'> & {
   readonly grants: readonly Pick<GrantRights['grants'][number], 'group' | 'fromMs' | 'untilMs'>[];
 };
 
-/** How much clocks drift while a lamp clears, plus the lateness of a timer. */
+/** Tolerance for clock drift during a clearance interval, plus timer latency. */
 const EXACT_MS = 10;
-/** How long a right of way is remembered after its end. */
+/** How long a right of way is retained after it ends. */
 const REMEMBERED_MS = 120_000;
 /**
- * A committed right reaches the lamps of its holder within this time, even if the driver rejects
+ * Maximum time for a committed right of way to reach its holder's lamps, even if the driver rejects
  * the first attempt.
  */
 const REACTION_MS = 1_500;
 
 export const rightOfWayInvariants = {
   'never two greens':
-    'conflicting groups of one intersection are never lit together, nor one before the other is cleared, whose lamps they may be; flashing amber by order counts as lit against all but itself',
+    'conflicting signal groups of an intersection are never lit together or within the clearance ' +
+    'time, even across cabinets; ordered flashing amber conflicts with all lit lamps except flashing amber',
   'greens have a right':
-    'a group of a shared intersection is lit inside a committed right of way, give or take the clock bound',
+    'a signal group of a shared intersection is only lit during a committed right of way, within the clock error bound',
   'greens are kept':
-    'a green lasts as long as its holder knows that it was granted, whoever dies meanwhile',
+    'a green lasts for the whole grant that its holder has received, even if other nodes fail',
 } as const;
 export type RightOfWayInvariant = keyof typeof rightOfWayInvariants;
 
-/** The exact time of the timescale of one term: the clock of the leader that keeps it. */
+/** The exact cluster time of one term, defined by the clock of that term's leader. */
 interface Timescale {
   readonly now: () => number;
   readonly keeper: string;
-  /** The leader's clock has stood still, so the timescale's further course is unknown. */
+  /** True if the leader's host was suspended, after which the timescale is undefined. */
   isLost: boolean;
 }
 
@@ -54,8 +55,8 @@ interface Right {
   readonly fromMs: number;
   untilMs: number;
   /**
-   * Until when the holder knows that it may be green, and since when it knows this. In virtual
-   * time.
+   * The end of the grant as known to the holder. `knownMs` is the virtual time at which the holder
+   * learned of it.
    */
   knownUntilMs: number;
   knownMs: number;
@@ -64,7 +65,7 @@ interface Right {
 interface GroupLamp {
   readonly group: Group;
   lamp: Lamp;
-  /** When the group was last lit; minus infinity if it never was. */
+  /** The time at which the signal group was last lit, or negative infinity if it never was. */
   unlitSinceMs: number;
 }
 
@@ -94,13 +95,13 @@ export class RightOfWayWatch {
   readonly #lastCounted = new Map<string, number>();
   readonly #now: () => number;
   readonly #violate: Violate;
-  /** Nodes that follow their rights of way, and since when. */
+  /** Maps each node that is following its rights of way to the time at which it started. */
   readonly #following = new Map<string, number>();
-  /** The timescales that the present incarnation of each node knows. */
+  /** The timescales that each node's current incarnation has synchronised with. */
   readonly #known = new Map<string, Set<Timescale>>();
-  /** Intersections with a preemption call, and the time of the last one. */
+  /** The time of the last preemption call or operator override at each intersection. */
   readonly #called = new Map<string, number>();
-  /** Nodes that lost the group's time, and when. They end their greens early. */
+  /** The time at which each node last lost cluster time. Such a node ends its greens early. */
   readonly #voided = new Map<string, number>();
   readonly #boundMs = lan().clockBoundMsMax;
 
@@ -114,8 +115,8 @@ export class RightOfWayWatch {
   }
 
   /**
-   * A node starts its next incarnation. It leaves its lamps as they are until the log has
-   * registered it.
+   * Resets the tracked state when a node starts a new incarnation. The node does not change its
+   * lamps until it is registered in the log.
    */
   started(id: string): void {
     this.#following.delete(id);
@@ -123,15 +124,15 @@ export class RightOfWayWatch {
   }
 
   /**
-   * The host of a node is suspended. Its hardware has turned off the greens, and the node has lost
-   * the group's time.
+   * Records that a node's host was suspended. The lamp hardware has turned off the greens, and the
+   * node has lost cluster time.
    */
   slept(id: string): void {
     this.#voided.set(id, this.#now());
     for (const scale of this.#timescales.values()) if (scale.keeper === id) scale.isLost = true;
   }
 
-  /** Checks the next event of a node in a group. */
+  /** Checks the next event of a node that belongs to the cluster `group`. */
   heard(node: ObservedNode, group: string, event: Emitted): void {
     if (this.#intersections.size === 0) return;
     if (event.type === 'timekeeper.kept') {
@@ -176,7 +177,7 @@ export class RightOfWayWatch {
     const isNew = index > (this.#lastCounted.get(group) ?? 0);
     if (isNew) this.#lastCounted.set(group, index);
     if (command.kind === 'right.release' && isNew) this.counts.releases += 1;
-    // Greens end early for both.
+    // Preemption calls and operator overrides may both end greens early.
     if (command.kind === 'preempt.call' || command.kind === 'order.give') {
       this.#called.set(command.intersection, this.#now());
     }
@@ -192,8 +193,8 @@ export class RightOfWayWatch {
   }
 
   /**
-   * The machines decide whether a grant has any effect. Recording one without effect can hide a
-   * violation, but never invents one.
+   * Records a committed grant, even though the machines may ignore it. Recording an ignored grant
+   * can hide a violation, but never causes a false positive.
    */
   #observeGrant(node: ObservedNode, group: string, command: Granted): void {
     const street = this.#intersections.get(command.intersection);
@@ -233,9 +234,13 @@ export class RightOfWayWatch {
       const owedMs = other.group.redClearanceS * 1000 + LATE_MS - EXACT_MS;
       if (trace.lamp === 'flashingAmber' && other.lamp === 'flashingAmber') continue;
       if (isLit(other.lamp)) {
-        this.#violate('never two greens', node, `${id} is lit while ${other.group.id} is`);
+        this.#violate(
+          'never two greens',
+          node,
+          `${id} and ${other.group.id} are lit at the same time`,
+        );
       } else if (clearedMs < owedMs) {
-        const message = `${id} is lit ${clearedMs.toFixed(1)} ms after ${other.group.id}, less than ${owedMs} ms`;
+        const message = `${id} was lit ${clearedMs.toFixed(1)} ms after ${other.group.id}; the required clearance is ${owedMs} ms`;
         this.#violate('never two greens', node, message);
       }
     }
@@ -250,7 +255,7 @@ export class RightOfWayWatch {
       this.#violate('greens have a right', node, `${id} is lit without a right of way`);
   }
 
-  /** Checks a green whose amber has just begun. */
+  /** Checks a green that has just changed to amber. */
   #checkGreenEnded(
     { intersection, rights }: SharedIntersection,
     { group }: GroupLamp,
@@ -278,7 +283,7 @@ export class RightOfWayWatch {
       if (scale.isLost || !this.#known.get(node)?.has(scale)) continue;
       if (leftMs <= 0 || groupMs < fromMs || nowMs - Math.max(knownMs, sinceMs) < REACTION_MS)
         continue;
-      const message = `${group.id} ended ${leftMs.toFixed(0)} ms before its holder knew it to end`;
+      const message = `the green of ${group.id} ended ${leftMs.toFixed(0)} ms earlier than the grant that its holder had received`;
       this.#violate('greens are kept', node, message);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Creates the nodes of a simulated city. Each node gets a host with its own clock, a cabinet, a
- * disk and a transport.
+ * Creates the nodes of a simulation. Each node gets a host with its own clock, a cabinet, a disk
+ * and a transport.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import type { NodeMachines } from '../../machines/node.ts';
@@ -21,8 +21,8 @@ import { HostClock } from './simulated-host.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /**
- * The greatest offset between the clocks of two hosts, and the greatest drift of each in
- * microseconds a second.
+ * Bounds for the random errors of host clocks: the maximum offset between two hosts in
+ * milliseconds, and the maximum drift of each host in parts per million.
  */
 export interface ClockErrors {
   readonly offsetMsMax: number;
@@ -42,15 +42,15 @@ export interface LayoutOptions {
   readonly seal?: Seal | undefined;
   readonly yielded: (id: string) => void;
   readonly outlived: (id: string, by: number) => void;
-  /** Virtual time in whole milliseconds. */
+  /** Returns the virtual time in whole milliseconds. */
   readonly wall: () => number;
   readonly clocks?: ClockErrors;
   readonly shown?: (seen: LampsSeen) => void;
 }
 
 /**
- * Creates the nodes by their ids, in the order of the district. Each node of a shared intersection
- * has its own host and its own cabinet. No cabinet sees the lamps of another.
+ * Creates all nodes, keyed by id and in district order. Each node of a shared intersection has its
+ * own host and cabinet, and no cabinet can observe the lamps of another.
  */
 export const createCityNodes = (options: LayoutOptions): Map<string, CityNode> => {
   const places = new Map<string, CityNode>();
@@ -71,7 +71,8 @@ export const createCityNodes = (options: LayoutOptions): Map<string, CityNode> =
 };
 
 /**
- * The lamps of a whole intersection. The state of each group comes from the cabinet that drives it.
+ * The combined lamp states of an intersection. Each signal group's state comes from the cabinet
+ * that drives it.
  */
 class IntersectionLamps {
   readonly #options: LayoutOptions;

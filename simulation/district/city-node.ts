@@ -1,9 +1,9 @@
 /**
- * One node of a simulated city with its host, disk and cabinet. The node can run through several
- * incarnations.
+ * A simulated node with its host, disk and cabinet. The same object represents all incarnations of
+ * the node.
  *
- * Everything that arrives goes through the event loop of the process, because a stalled process
- * receives nothing.
+ * All input passes through the simulated event loop of the node's process, so that a stalled
+ * process receives nothing.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
@@ -32,44 +32,58 @@ export interface CityNodeOptions {
   readonly disk: Disk;
   readonly cabinet: Cabinet | undefined;
   readonly transport: Transport;
-  /** Virtual milliseconds, for the journal. */
+  /** Returns the virtual time in milliseconds, for the journal. */
   readonly wall: () => number;
   readonly journal?: ((line: JournalLine) => void) | undefined;
-  /** Whether the journal also holds the contents of messages. */
+  /** Whether the journal includes message payloads. */
   readonly hasContents: boolean;
   readonly stopwatch?: Stopwatch | undefined;
   readonly seal?: Seal | undefined;
   readonly heard: (node: ObservedNode, event: Emitted) => void;
   readonly failed: (reason: string) => void;
   readonly reportBusyLoop: (message: string) => void;
-  /** The node has left its group for another one and has to restart. */
+  /** Called when the node has left its cluster to merge into another one, and must restart. */
   readonly yielded: () => void;
-  /** Other nodes know the later incarnation `by` of this node. It has to restart above that one. */
+  /**
+   * Called when peers have seen the newer incarnation `by` of this node. The node must restart with
+   * a higher incarnation.
+   */
   readonly outlived: (by: number) => void;
 }
 
-/** The time of day when a city starts. In milliseconds since 1970. */
+/** The wall-clock time at the start of a simulation, in milliseconds since the Unix epoch. */
 const TIME_OF_DAY_MS = 1_000_000_000_000;
 
 export type ProcessState = 'running' | 'stopping' | 'down';
 
-/** A node of a city, as `City.place` returns it. */
+/**
+ * A node in a simulation, as returned by `Simulation.place`. Use it to inspect the node and to send
+ * it commands or sensor readings. Inject faults through the `Simulation`, which also updates the
+ * network and the journal.
+ */
 export class CityNode {
+  /** The node's id. */
   readonly id: string;
+  /** The node's simulated disk, which survives restarts. */
   readonly disk: Disk;
+  /** The monotonic clock of the node's host. */
   readonly clock: HostClock;
   readonly #options: CityNodeOptions;
   #standing: ProcessState = 'down';
   #loop: EventLoop | undefined;
   #node: GreenwaveNode | undefined;
-  /** Delivers sensor readings to the present incarnation. */
+  /** Delivers sensor readings to the current incarnation. */
   #deliverReadings: HearSensors | undefined;
+  /** The invariant checker's view of the current incarnation. */
   observed: ObservedNode;
-  /** The error of the host's time of day. Nothing may depend on that time. In milliseconds. */
+  /**
+   * The offset of the host's wall clock in milliseconds. Correctness must not depend on the wall
+   * clock.
+   */
   wallAheadMs = 0;
-  /** How often in a row the process has restarted above an incarnation that others knew. */
+  /** The number of consecutive restarts caused by peers having seen a newer incarnation. */
   #incarnationBumps = 0;
-  /** When the suspended host resumes. In virtual milliseconds. */
+  /** The virtual time at which the suspended host resumes, in milliseconds. */
   wakesMs = 0;
 
   constructor(options: CityNodeOptions) {
@@ -80,20 +94,25 @@ export class CityNode {
     this.observed = this.#observedAs(0);
   }
 
+  /** The state of the node's process: `running`, `stopping` or `down`. */
   get standing(): ProcessState {
     return this.#standing;
   }
 
+  /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
   stateOf: GreenwaveNode['stateOf'] = (concern) => this.#node?.stateOf(concern);
 
-  /** When the node's signals will change; null while that is not known. */
+  /** Returns the node's signal forecast, or null while no forecast is available. */
   forecast(): GroupForecast[] | null {
     return this.#node?.forecast() ?? null;
   }
 
   /**
-   * Starts the next incarnation, above `known` if that is given. The transport opens once pending
-   * promises have resolved.
+   * Starts a new incarnation if the node is down. The transport opens once pending promises have
+   * resolved.
+   *
+   * @param loss The data that the disk lost while the node was down.
+   * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
    */
   start(loss: Loss = {}, known?: number): void {
     if (this.#standing !== 'down') return;
@@ -141,7 +160,7 @@ export class CityNode {
     node.start();
   }
 
-  /** Ends the process as SIGKILL does. The caller must have told the network first. */
+  /** Kills the process, like SIGKILL. The caller must notify the simulated network first. */
   kill(): void {
     if (this.#standing === 'down') return;
     this.#loop?.end();
@@ -150,7 +169,7 @@ export class CityNode {
     this.#standing = 'down';
   }
 
-  /** Asks the node to stop cleanly, which may take a while. */
+  /** Starts a graceful stop, which completes as virtual time advances. */
   stop(): void {
     if (this.#standing !== 'running') return;
     this.#standing = 'stopping';
@@ -158,8 +177,9 @@ export class CityNode {
   }
 
   /**
-   * Stalls the event loop of the process. The returned function ends this stall, and affects no
-   * later process.
+   * Stalls the process's event loop.
+   *
+   * @returns A function that ends the stall. It has no effect on a later incarnation.
    */
   stall(): () => void {
     const loop = this.#loop;
@@ -167,42 +187,51 @@ export class CityNode {
     return () => loop?.resume();
   }
 
-  /** Delivers the readings of the intersection's sensors to the node. */
+  /** Delivers a frame of sensor readings to the node. */
   sense(read: Read): void {
     this.#loop?.enqueue(() => this.#deliverReadings?.(read));
   }
 
-  /** The cabinet that this node commands. */
+  /** The simulated cabinet that this node controls. */
   get cabinet(): Cabinet | undefined {
     return this.#options.cabinet;
   }
 
-  /** Suspends the host: its clock, the node and the lamp driver stand still. */
+  /**
+   * Suspends the host, which freezes its clock, the node and the lamp driver.
+   *
+   * @param untilMs The virtual time at which the caller will resume the host with `wake`.
+   */
   suspend(untilMs: number): void {
     this.wakesMs = untilMs;
     this.clock.suspend();
   }
 
   /**
-   * The watchdog of the lamp hardware: it flashes by itself when no driver has served it for a
-   * while.
+   * Triggers the lamp hardware's watchdog, which switches to flashing red if the host is still
+   * suspended.
    */
   flash(): void {
     if (this.clock.isSuspended) this.#options.cabinet?.flash();
   }
 
-  /** Resumes the host. */
+  /** Resumes the suspended host. */
   wake(): void {
     this.clock.resume((byMs) => this.#options.cabinet?.wake(byMs));
   }
 
-  /** Asks the node to propose a command. The answer is ignored. */
+  /**
+   * Proposes a command for the replicated log, if the node is running. The response is discarded.
+   */
   propose(command: Command): void {
     if (this.#standing !== 'running') return;
     this.#loop?.enqueue(() => void this.#node?.propose(command));
   }
 
-  /** Asks the node to read the replicated state. The answer is ignored. */
+  /**
+   * Requests a lease-based read of the replicated state, if the node is running. The response is
+   * discarded.
+   */
   read(): void {
     if (this.#standing !== 'running') return;
     this.#loop?.enqueue(() => void this.#node?.read());

@@ -1,10 +1,10 @@
 /**
- * A city in one process. Its nodes come from the real `createNode` and run on a memory network,
- * with their own disks, lamp drivers and clocks, in virtual time. All chance comes from one seed:
- * the same seed gives the same journal, byte for byte.
+ * Simulates a district in one process, in virtual time. The nodes are created by the real
+ * `createNode` and run on an in-memory network, each with its own disk, lamp driver and clock. All
+ * randomness derives from one seed, so the same seed produces a byte-identical journal.
  *
- * A node opens its transport through promises. After a start, `run` therefore waits until pending
- * promises have resolved before it lets more time pass. Nothing else in a node waits for a promise.
+ * A node opens its transport asynchronously. After a node starts, `run` therefore waits for pending
+ * promises before it advances time. No other part of a node awaits a promise.
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { concerns } from '../../machines/node.ts';
@@ -26,42 +26,51 @@ import type { Loss } from './simulated-disk.ts';
 import { town } from './town.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-/** What a city consists of. By default the network is perfect and all clocks agree. */
+/**
+ * Options for {@link createSimulation}. By default the network has no faults and all clocks agree.
+ */
 export interface CityOptions {
+  /** The seed for all randomness. The same seed and options always produce the same run. */
   readonly seed: number;
-  /** A district, or the number of nodes of a generated one. */
+  /** The district to simulate, or the number of nodes of a generated district. */
   readonly district: District | number;
+  /** The initial network conditions: latency, loss, duplication and reordering. */
   readonly network?: Partial<Faults>;
+  /** Bounds for the random offset and drift of each host's clock. */
   readonly clocks?: ClockErrors;
+  /** Receives the journal lines of all nodes, and a line for each injected fault. */
   readonly journal?: (line: JournalLine) => void;
-  /** Whether the journal also holds the contents of messages. */
+  /** Whether the journal includes message payloads. Defaults to false. */
   readonly hasContents?: boolean;
-  /** Measures how long nodes take to handle each event on their buses. */
+  /** Hooks for measuring how long the nodes take to process each bus event. */
   readonly stopwatch?: Stopwatch | undefined;
-  /** Authenticates messages with keys. All nodes accept each other's keys. */
+  /** The message authenticator, shared by all nodes. If omitted, messages are not authenticated. */
   readonly seal?: Seal | undefined;
-  /** Called with the lamps of an intersection at every change. */
+  /** Called with the lamp states of an intersection whenever they change. */
   readonly shown?: (seen: LampsSeen) => void;
-  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  /**
+   * Runs the machines on XState's own interpreter instead of compiling them. This is slower and
+   * gives the same results.
+   */
   readonly reference?: boolean | undefined;
 }
 
-/** Counts what was done to a city, for the summary of a run. */
+/** Counts of the events and injected faults in a simulation. */
 export interface FaultCounts {
-  /** Timers that fired. */
+  /** The number of timers that have fired. */
   events: number;
   starts: number;
   crashes: number;
   wipes: number;
   stops: number;
-  /** Nodes that left their group for another one. */
+  /** The number of times a node left its cluster to merge into another one. */
   yields: number;
-  /** Restarts above a later incarnation that others knew. */
+  /** The number of restarts caused by peers having seen a newer incarnation. */
   outbids: number;
   partitions: number;
   cuts: number;
   stalls: number;
-  /** Suspended hosts. */
+  /** The number of host suspensions. */
   suspensions: number;
 }
 
@@ -79,33 +88,49 @@ const noCounts = (): FaultCounts => ({
   suspensions: 0,
 });
 
-/** Nodes start within this time of each other. In milliseconds. */
+/** Maximum random delay before each node starts. */
 const START_MS_MAX = 300;
-/** The lamp hardware flashes red when no driver has served it for this long. */
+/** The lamp hardware flashes red after this long without a refresh from the driver. */
 const WATCHDOG_MS = 100;
-/** Opening a transport takes fewer turns of the promise queue than this. */
+/** Upper bound on the number of microtask turns that opening a transport takes. */
 const PROMISE_TURNS = 12;
 
 /**
- * Creates a city. `start` starts its nodes, and `run` lets time pass. It uses no clock, network or
- * disk of the real host.
+ * Creates a deterministic simulation of a district. The simulation runs in virtual time and does
+ * not use the host's clock, network or disk. Call `start` to start the nodes and `run` to advance
+ * time.
+ *
+ * @param options The district, the seed, and optional faults and callbacks.
+ * @returns The simulation, with all nodes down.
+ * @example
+ * const simulation = createSimulation({ seed: 7, district: createDistrict(9) });
+ * simulation.start();
+ * await simulation.run(30_000);
+ * simulation.kill('n1');
+ * await simulation.run(60_000);
+ * console.log(simulation.violations);
  */
 export const createCity = (options: CityOptions): City => new City(options);
 
 /**
- * A district in one process. All instants are virtual milliseconds since the city started. An
- * assertion fails when a caller names a node or an intersection that the city does not have.
+ * A simulated district, as returned by {@link createSimulation}. All timestamps are virtual
+ * milliseconds since the start of the simulation. Methods that look up a node or an intersection
+ * throw if the district does not contain it.
  */
 export class City {
+  /** The simulated district. */
   readonly district: District;
+  /** The invariant checker, which observes every node. */
   readonly invariants: Invariants;
+  /** The in-memory network that connects the nodes. */
   readonly network: MemoryNetwork;
+  /** Counts of the events and injected faults so far. */
   readonly counts: FaultCounts = noCounts();
   readonly #clock = new VirtualClock();
   readonly #seed: number;
   readonly #nodes: ReadonlyMap<string, CityNode>;
   readonly #journal: ((line: JournalLine) => void) | undefined;
-  /** Hosts that nobody can reach. They come on top of the sides of the partition. */
+  /** Hosts that are down and therefore unreachable, in addition to any partition. */
   readonly #isolated = new Set<string>();
   #sides: readonly (readonly string[])[] = [];
   #isOpening = false;
@@ -139,40 +164,53 @@ export class City {
     });
   }
 
-  /** Virtual milliseconds since the city started. */
+  /** Returns the virtual time in milliseconds since the start of the simulation. */
   now = (): number => this.#clock.now();
 
-  /** Ids of all nodes, in the order of the district. */
+  /** The ids of all nodes, in district order. */
   get ids(): readonly string[] {
     return [...this.#nodes.keys()];
   }
 
+  /** The invariant violations found so far. */
   get violations() {
     return this.invariants.violations;
   }
 
-  /** A named stream of random numbers from this city's seed. */
+  /**
+   * Creates a random number stream from the simulation's seed and a name. The same name always
+   * gives the same sequence.
+   */
   random(name: string): Random {
     return random(this.#seed, name);
   }
 
+  /**
+   * Returns the simulated node with this id.
+   *
+   * @throws If the district has no such node.
+   */
   place(id: string): CityNode {
     const place = this.#nodes.get(id);
-    assert(place, `no node ${id} in this city`);
+    assert(place, `no node ${id} in this simulation`);
     return place;
   }
 
-  /** Ids of the running nodes. */
+  /** Returns the ids of the running nodes. */
   running(): string[] {
     return this.ids.filter((id) => this.place(id).standing === 'running');
   }
 
-  /** Calls `act` at a virtual instant. */
+  /** Schedules a callback at the virtual time `atMs`. */
   at(atMs: number, act: () => void): void {
     this.#clock.setTimeout(act, atMs - this.now());
   }
 
-  /** Starts these nodes within a moment; all nodes by default. */
+  /**
+   * Schedules the start of nodes, each after a random delay of up to 300 ms.
+   *
+   * @param ids The nodes to start. Defaults to all nodes.
+   */
   start(ids = this.ids): void {
     const draw = this.random('start');
     for (const id of ids) {
@@ -180,7 +218,11 @@ export class City {
     }
   }
 
-  /** Lets virtual time pass until an instant or until the first violation. */
+  /**
+   * Advances virtual time. Stops early at the first invariant violation; see `violations`.
+   *
+   * @param untilMs The absolute virtual time to advance to, not a duration.
+   */
   async run(untilMs: number): Promise<void> {
     await this.#awaitPromises();
     while (this.violations.length === 0 && this.#clock.step(untilMs)) {
@@ -189,16 +231,16 @@ export class City {
     }
   }
 
-  /** Delivers the readings of an intersection's sensors to its nodes. */
+  /** Delivers a frame of sensor readings to the nodes of an intersection. */
   sense(intersection: string, read: Read): void {
     const served = this.district.intersections.find(({ id }) => id === intersection);
-    assert(served, `no intersection ${intersection} in this city`);
+    assert(served, `no intersection ${intersection} in this simulation`);
     for (const id of nodesOf(served)) this.place(id).sense(read);
   }
 
   /**
-   * Kills a node as SIGKILL does. With `silent` its host dies too, so that no peer sees a closed
-   * connection.
+   * Kills a node's process, like SIGKILL. If `silent` is true, the host fails too, so peers do not
+   * see their connections close.
    */
   kill(id: string, { silent = false } = {}): void {
     const place = this.place(id);
@@ -213,14 +255,24 @@ export class City {
     place.kill();
   }
 
-  /** Calls `act` once the host of a node is awake. Nothing can start on a suspended host. */
+  /**
+   * Calls `callback` immediately, or once the node's host has resumed if it is suspended. No
+   * process can start on a suspended host.
+   */
   whenAwake(id: string, act: () => void): void {
     const { clock, wakesMs } = this.place(id);
     if (clock.isSuspended) this.at(wakesMs, () => this.whenAwake(id, act));
     else act();
   }
 
-  /** Starts a node that is down. */
+  /**
+   * Starts a node that is down. If its host is suspended, the start is deferred until the host
+   * resumes.
+   *
+   * @param id The node to start.
+   * @param loss The data that the disk lost while the node was down.
+   * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
+   */
   restart(id: string, loss: Loss = {}, known?: number): void {
     const place = this.place(id);
     if (place.standing !== 'down') return;
@@ -237,32 +289,39 @@ export class City {
     place.start(loss, known);
   }
 
-  /** Asks a node to stop cleanly. */
+  /** Starts a graceful stop of a node. */
   stop(id: string): void {
     this.counts.stops += 1;
     this.#noteFault(faultNotes.stop(id));
     this.place(id).stop();
   }
 
+  /** Cuts the link from one node to another. The opposite direction is not affected. */
   cut(from: string, to: string): void {
     this.counts.cuts += 1;
     this.#noteFault(faultNotes.cut(from, to));
     this.network.cut(from, to);
   }
 
+  /** Restores a link that `cut` has cut. */
   mend(from: string, to: string): void {
     this.#noteFault(faultNotes.mend(from, to));
     this.network.mend(from, to);
   }
 
-  /** Delays everything that is sent in one direction; 0 ends the delay. */
+  /**
+   * Delays all messages from one node to another by `ms` milliseconds. Pass 0 to remove the delay.
+   */
   delay(from: string, to: string, ms: number): void {
     this.#noteFault(faultNotes.slow(from, to, ms));
     this.network.delay(from, to, ms);
   }
 
   /**
-   * Lets nodes reach only nodes of their own side. Nodes that are in no side form one more side.
+   * Partitions the network, so that each node can reach only the nodes on its own side. Nodes that
+   * are not listed form one additional side.
+   *
+   * @param sides The node ids on each side.
    */
   partition(sides: readonly (readonly string[])[]): void {
     this.counts.partitions += 1;
@@ -271,7 +330,11 @@ export class City {
     this.#applyPartition();
   }
 
-  /** Ends this partition, unless another one has replaced it. */
+  /**
+   * Ends a partition, unless a later partition has replaced it.
+   *
+   * @param sides The same array instance that was passed to `partition`.
+   */
   reunite(sides: readonly (readonly string[])[]): void {
     if (this.#sides !== sides) return;
     this.#noteFault(faultNotes.reunite());
@@ -279,7 +342,7 @@ export class City {
     this.#applyPartition();
   }
 
-  /** Ends every cut, delay and partition. */
+  /** Removes all link cuts, delays and partitions. */
   heal(): void {
     this.#noteFault(faultNotes.heal());
     this.network.heal();
@@ -287,6 +350,7 @@ export class City {
     this.#applyPartition();
   }
 
+  /** Stalls a node's event loop for `ms` milliseconds. Its clock and lamp driver keep running. */
   stall(id: string, ms: number): void {
     const place = this.place(id);
     if (place.standing === 'down') return;
@@ -295,7 +359,9 @@ export class City {
     this.at(this.now() + ms, place.stall());
   }
 
-  /** Suspends the host of a node. Its clock and all its processes stand still. */
+  /**
+   * Suspends a node's host for `ms` milliseconds, which freezes its clock and all its processes.
+   */
   suspend(id: string, ms: number): void {
     const place = this.place(id);
     if (place.clock.isSuspended) return;
@@ -306,33 +372,39 @@ export class City {
     this.at(place.wakesMs, () => place.wake());
   }
 
-  /** Sets the drift of a host's clock, in microseconds gained a second. */
+  /**
+   * Sets the drift of a host's monotonic clock in parts per million. A positive value makes the
+   * clock run fast.
+   */
   drift(id: string, ppm: number): void {
     this.#noteFault(faultNotes.drift(id, ppm));
     this.place(id).clock.drift(ppm);
   }
 
-  /** Sets the error of a host's time of day. */
+  /** Sets the offset of a host's wall clock. A positive value puts the clock ahead. */
   setWall(id: string, aheadMs: number): void {
     this.#noteFault(`time of day of ${id} is ${aheadMs} ms ahead`);
     this.place(id).wallAheadMs = aheadMs;
   }
 
-  /** Makes the disk of a node this many times slower than usual. */
+  /** Multiplies the write latency of a node's disk by `times`. Pass 1 to restore normal speed. */
   slow(id: string, times: number): void {
     this.#noteFault(`disk of ${id} is ${times} × as slow`);
     this.place(id).disk.slowness = times;
   }
 
-  /** Changes loss, duplication, reordering and latency for every message. */
+  /**
+   * Sets the network conditions for all messages: loss, duplication, reordering and latency.
+   * Omitted fields keep their values.
+   */
   weather(faults: Partial<Faults>): void {
     this.#noteFault(faultNotes.weather(faults));
     Object.assign(this.network.faults, faults);
   }
 
   /**
-   * Restarts a node on its disk, because it has left its group or others know a later incarnation
-   * of it.
+   * Restarts a node on its existing disk, after it has changed cluster or been superseded by a
+   * newer incarnation.
    */
   #startNextIncarnation(id: string, known?: number): void {
     if (known === undefined) this.counts.yields += 1;
@@ -353,7 +425,7 @@ export class City {
 
   #wall = (): number => Math.floor(this.now());
 
-  /** The journal also records what was done to the city. */
+  /** Records an injected fault in the journal. */
   #noteFault(message: string): void {
     this.#journal?.({ t: this.#wall(), node: 'city', kind: 'error', message });
   }

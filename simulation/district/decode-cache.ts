@@ -1,21 +1,24 @@
 /**
- * Decodes equal bytes once, however many nodes receive them. In a memory network, a datagram to
- * five hundred nodes is one object. The decoded message is frozen, so that no node can change what
- * another node receives.
+ * Caches decoded messages, so that a datagram is decoded once regardless of the number of
+ * receivers. In the in-memory network, all receivers of a datagram share one byte array. The
+ * decoded message is frozen, so that no node can modify a message that another node receives.
  *
- * Equal log commands also become one object, whichever message carries them. Nodes remember by
- * identity what a command leads to, so it is computed once for the whole city.
+ * Equal log commands are also interned as one object, whichever message carries them. Nodes memoise
+ * the result of a command by object identity, so it is computed once for the whole simulation.
  *
- * Real networks deliver separate bytes to each receiver and gain nothing from this cache.
- * Simulations could also run with fewer concerns or another bus, but then they would test another
- * program.
+ * Real networks deliver separate bytes to each receiver and would not benefit from this cache.
+ * Rejected alternative: simulating with fewer machines or a different bus, which would test a
+ * different program.
  */
 import { lruCache } from '../../machines/collections/lru-cache.ts';
 import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
 import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 
-/** Enough for the commands of the two longest logs. Older commands are decoded again. */
+/**
+ * Cache capacity, sufficient for the commands of two maximum-length logs. Evicted commands are
+ * decoded again.
+ */
 const COMMANDS_MAX = 512;
 
 const decoded = new WeakMap<Uint8Array, Decoded>();

@@ -1,10 +1,10 @@
 /**
- * The journal's texts for faults that were injected from outside, under the node name `city`. The
- * simulated city and the supervisor of real processes write the same texts, and the page parses
+ * The journal messages for injected faults, which are recorded under the node name `city`. The
+ * simulation and the supervisor of real processes write the same messages, and the web UI parses
  * them.
  *
- * These texts are protocol constants: do not reword them. They are stored in recordings, and
- * `visualizer/model/fault-notes.ts` parses them in every release.
+ * These messages are protocol constants: do not reword them. They are stored in recordings, and
+ * every release of `visualizer/model/fault-notes.ts` must parse them.
  */
 import type { Faults } from '../../transport/memory.ts';
 
@@ -25,6 +25,6 @@ export const faultNotes = {
   heal: () => 'heal',
   drift: (id: string, ppm: number) => `clock of ${id} drifts by ${ppm} ppm`,
   weather: (faults: Partial<Faults>) => `network ${JSON.stringify(faults)}`,
-  // Not parsed, so the wording of this note is free.
+  // The web UI does not parse this message, so it may be reworded.
   demand: (perHour: number) => `demand of ${Math.round(perHour)} vehicles an hour`,
 };

@@ -1,30 +1,31 @@
 /**
- * Reproducible random numbers from a seed. The generator is sfc32 (Chris Doty-Humphrey, PractRand,
- * "Small Fast Counting generator"). It has 128 bits of state, including a counter, so that no seed
- * falls into a short cycle. It is seeded as its author does: three words, a counter of 1, twelve
- * rounds.
+ * A seeded pseudo-random number generator. The algorithm is sfc32 (Chris Doty-Humphrey, PractRand,
+ * "Small Fast Counting generator"). Its 128-bit state includes a counter, so no seed produces a
+ * short cycle. Seeding follows the reference implementation: three 32-bit words, a counter of 1,
+ * and twelve warm-up rounds.
  *
- * Each use draws from its own named stream. One more draw in one place therefore does not change
- * the numbers anywhere else.
+ * Each consumer uses its own named stream, so an additional sample in one consumer does not change
+ * the numbers of any other.
  */
 import { assert } from '../../protocol/assert.ts';
 
-/** A stream of random numbers. */
+/** A stream of pseudo-random numbers. */
 export interface Random {
-  /** At least 0, less than 1. */
+  /** Returns a number in the range [0, 1). */
   next(): number;
-  /** An integer of at least 0 and less than `count`. */
+  /** Returns an integer in the range [0, `count`). */
   below(count: number): number;
-  /** At least `least`, less than `most`. */
+  /** Returns a number in the range [`min`, `max`). */
   between(least: number, most: number): number;
-  /** True with this probability. */
+  /** Returns true with probability `ratio`. */
   chance(ratio: number): boolean;
+  /** Returns a random element of a non-empty list. */
   pick<T>(list: readonly T[]): T;
-  /** A shuffled copy. */
+  /** Returns a shuffled copy of a list. */
   shuffle<T>(list: readonly T[]): T[];
 }
 
-/** The stream of a seed with this name. */
+/** Creates the random number stream for a seed and a stream name. */
 export const random = (seed: number, name: string): Random => {
   const next = sfc32(seed | 0, Math.floor(seed / 0x1_0000_0000) | 0, hash(name));
   const below = (count: number) => Math.floor(next() * count);
@@ -34,7 +35,7 @@ export const random = (seed: number, name: string): Random => {
     between: (least, most) => least + next() * (most - least),
     chance: (ratio) => ratio > 0 && next() < ratio,
     pick: (list) => {
-      assert(list.length > 0, 'nothing to pick from');
+      assert(list.length > 0, 'cannot pick from an empty list');
       return list[below(list.length)] as (typeof list)[number];
     },
     shuffle: (list) => {
@@ -64,7 +65,7 @@ const sfc32 = (first: number, second: number, third: number) => {
   return () => draw() / 0x1_0000_0000;
 };
 
-/** FNV-1a of 32 bits. */
+/** Computes the 32-bit FNV-1a hash of a string. */
 const hash = (text: string): number => {
   let value = 0x811c9dc5;
   for (let k = 0; k < text.length; k += 1) {

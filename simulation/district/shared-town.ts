@@ -1,11 +1,11 @@
 /**
- * Generates a district of shared intersections for simulations: crossroads along a line, each with
- * two, three or four nodes.
+ * Generates a district of shared intersections for simulations: a line of crossroads, each
+ * controlled by two, three or four nodes.
  *
- * With two nodes, each serves one street. Two are the fewest that can disagree, and the
- * intersection goes dark most easily, because both must be up. With three, one node serves one
- * street and two share the other. With four, each serves one approach. Four cost twice as much to
- * simulate as two, and keep a majority after a loss.
+ * With two nodes, each controls one street. Two is the minimum number that can disagree, and the
+ * least available layout, because both nodes must be running. With three nodes, one controls one
+ * street and two share the other. With four, each controls one approach. Four nodes cost twice as
+ * much to simulate as two, and retain a majority when one fails.
  */
 
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -14,15 +14,15 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import { random } from './random.ts';
 import { crossroads, group, links } from './town.ts';
 
-/** The approaches of a shared crossroads. */
+/** The approaches of a shared crossroads, by compass direction. */
 const APPROACHES = ['N', 'E', 'S', 'W'] as const;
 type Approach = (typeof APPROACHES)[number];
 
 export const sharerCounts = [2, 3, 4] as const;
-/** The number of nodes that serve an intersection. */
+/** The number of nodes that control a shared intersection. */
 export type Sharers = (typeof sharerCounts)[number];
 
-/** The node that serves each approach. Its name lists its approaches. */
+/** Maps each approach to the id suffix of its node. The suffix lists the node's approaches. */
 const NODE_OF_APPROACH: Readonly<Record<Sharers, Readonly<Record<Approach, string>>>> = {
   2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
   3: { N: 'ns', E: 'e', S: 'ns', W: 'w' },
@@ -30,23 +30,27 @@ const NODE_OF_APPROACH: Readonly<Record<Sharers, Readonly<Record<Approach, strin
 };
 
 /**
- * The number of nodes of each intersection when all have `sharers`, with at least `nodes` in total.
+ * Returns the node count of each intersection for a district in which every intersection has
+ * `sharers` nodes. The total is at least `nodes`.
  */
 export const equalSharers = (nodes: number, sharers: Sharers): Sharers[] =>
   Array.from({ length: Math.ceil(nodes / sharers) }, () => sharers);
 
-/** Pairs are drawn twice as often, because they cost half as much. */
+/**
+ * The node counts to sample from. Two is listed twice, because it costs half as much to simulate as
+ * four.
+ */
 const DRAWN_COUNTS: readonly Sharers[] = [2, 2, 3, 4];
 
 /**
- * The number of nodes of each intersection, drawn from a seed, with `nodes` in total (two when
- * `nodes` is one).
+ * Generates a random node count for each intersection. The counts sum to `nodes`, with a minimum of
+ * two.
  */
 export const drawSharers = (seed: number, nodes: number): Sharers[] => {
   const draw = random(seed, 'sharers');
   const mix: Sharers[] = [];
   for (let left = Math.max(2, nodes); left > 0; ) {
-    // A single node shares nothing.
+    // Never leave a remainder of one node, because a shared intersection needs at least two.
     const some = draw.pick(DRAWN_COUNTS.filter((count) => count === left || count < left - 1));
     mix.push(some);
     left -= some;
@@ -55,8 +59,8 @@ export const drawSharers = (seed: number, nodes: number): Sharers[] => {
 };
 
 /**
- * Generates the district. At every third crossroads the northern node also serves a pedestrian
- * crossing.
+ * Generates a district from the node count of each intersection. At every third crossroads, the
+ * northern node also controls a pedestrian crossing.
  */
 export const sharedTown = (mix: readonly Sharers[], name = 'shared'): District => {
   const count = mix.length;

@@ -1,7 +1,6 @@
 /**
- * The cabinet of one simulated intersection: the real lamp driver on the clock of the cabinet's
- * host, and the connections to its nodes. Like a real driver, it keeps working when its node stalls
- * or dies.
+ * A simulated cabinet: the real lamp driver, running on the clock of the cabinet's host, and its
+ * connections to nodes. Like a real driver, it keeps running when its node stalls or crashes.
  */
 import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
@@ -14,16 +13,16 @@ import { isLater, type LastSequence } from '../../protocol/cluster/incarnation.t
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { HostClock } from './simulated-host.ts';
 
-/** The latency between two processes on one host. */
+/** Latency between two processes on the same host. */
 const LATENCY_MS = 0.2;
-/** The time until a driver has admitted a node and has compared clocks with it. */
+/** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
 const ENTER_MS = 5;
 
-/** Why the lamps show this, if it is not by the sequences of nodes. */
+/** The cause of a lamp state that does not come from a node's sequence. */
 export interface ShownBy {
-  /** The lamp hardware did this without the driver, which was suspended. */
+  /** True if the lamp hardware set the state while the driver was suspended. */
   readonly byHardware: boolean;
-  /** People ordered flashing or dark lamps. */
+  /** True if an operator override switched the lamps to flashing or dark. */
   readonly byOrder: boolean;
 }
 
@@ -49,7 +48,10 @@ export class Cabinet {
   readonly #inputs: Inputs;
   readonly #shown: CabinetOptions['shown'];
   #isFlashed = false;
-  /** After a suspension the driver may flash at once, as the hardware would have done. */
+  /**
+   * True while the driver resumes from a suspension. It may then flash immediately, as the hardware
+   * would have done.
+   */
   #isWaking = false;
   readonly #connections = new Set<Connection>();
 
@@ -78,14 +80,14 @@ export class Cabinet {
     });
   }
 
-  /** Activates or deactivates an input. */
+  /** Activates or deactivates a cabinet input. */
   input(input: Omit<LampsInput, 'type' | 'intersection'>): void {
     this.#inputs.set({ type: 'lamps.input', intersection: this.#intersection, ...input });
   }
 
   /**
-   * Gives a process its connection to the driver. `arrive` delivers the driver's messages to the
-   * event loop of the process.
+   * Returns the lamp connection factory for a process. `enqueue` delivers the driver's messages to
+   * that process's event loop.
    */
   openFor =
     (enqueue: (handle: () => void) => void): OpenLamps =>
@@ -141,12 +143,15 @@ export class Cabinet {
       };
     };
 
-  /** The last command of a node that the driver has accepted. */
+  /** Returns the last command that the driver accepted from a node. */
   lastWordOf(node: string): LastSequence | undefined {
     return this.#driver.lastWordOf(node);
   }
 
-  /** The host and its driver are suspended. Hardware that no driver serves flashes by itself. */
+  /**
+   * Switches to flashing red, as the hardware watchdog does while the host and its driver are
+   * suspended.
+   */
   flash(): void {
     this.#isFlashed = true;
     const groups = Object.keys(this.#driver.lamps());
@@ -154,14 +159,20 @@ export class Cabinet {
     this.#shown(red, { byHardware: true, byOrder: false });
   }
 
-  /** The driver runs again. It looks at the clock before it does anything else. */
+  /**
+   * Resumes the driver after a suspension of `byMs` milliseconds. The driver handles the suspension
+   * before any other event.
+   */
   wake(byMs: number): void {
     this.#isWaking = true;
     this.#driver.suspended(byMs);
     this.#isWaking = false;
   }
 
-  /** Hardware that has flashed obeys the driver again once the driver lights no lamp. */
+  /**
+   * Applies the driver's output, unless the hardware is flashing. The hardware follows the driver
+   * again once the driver shows only red or dark lamps.
+   */
   #showUnlessFlashed(lamps: Lamps, byOrder: boolean): void {
     if (Object.values(lamps).every((lamp) => UNLIT.has(lamp))) this.#isFlashed = false;
     if (!this.#isFlashed) this.#shown(lamps, { byHardware: this.#isWaking, byOrder });

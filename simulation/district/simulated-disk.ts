@@ -1,9 +1,9 @@
 /**
- * A disk in memory that survives the processes of its node. Writes take time and become durable in
- * order. A crash can lose the last writes, but never one that was confirmed. A wiped disk is a new
+ * An in-memory disk that survives restarts of its node. Writes have latency and become durable in
+ * order. A crash can lose the most recent writes, but never a confirmed one. A wiped disk is a new
  * store with a new id.
  *
- * After a restart it returns what `runtime/store/level-store.ts` would return.
+ * After a restart the disk recovers the same state as `runtime/store/level-store.ts` would.
  */
 import { type Batch, nothingStored, type Store } from '../../actors/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
@@ -15,13 +15,15 @@ import type { VirtualClock } from './virtual-clock.ts';
 
 const LATENCY_MS_MIN = 0.3;
 const LATENCY_MS_MAX = 1.2;
-/** Now and then a write takes much longer, as on every shared disk. */
+/** Probability that a write has a latency spike, as happens on any shared disk. */
 const HICCUP_RATIO = 0.002;
 const HICCUP_MS_MAX = 80;
 
 interface PendingWrite {
   readonly batch: Batch;
-  /** Replaces the disk by a new store that holds only these entries. */
+  /**
+   * If set, the write replaces the store with a new one that contains only the returned entries.
+   */
   readonly newStore?: (id: string) => Batch['puts'];
   readonly done: () => void;
 }
@@ -31,19 +33,19 @@ interface DiskOptions {
   readonly random: Random;
 }
 
-/** What the disk lost while its node was down. */
+/** The data that a disk lost while its node was down. */
 export interface Loss {
-  /** How many of the last unfinished writes are lost; all of them by default. */
+  /** The number of most recent unconfirmed writes that are lost. Defaults to all of them. */
   readonly lost?: number;
-  /** Everything is lost, and the node restarts with a new store. */
+  /** If true, all data is lost and the node restarts with a new store. */
   readonly wipe?: boolean;
 }
 
-/** What decides the number of an incarnation, besides the disk. */
+/** The inputs that determine the next incarnation number, in addition to the stored one. */
 export interface StartConditions {
-  /** The time of day according to the host. In milliseconds since 1970. */
+  /** The host's wall-clock time in milliseconds since the Unix epoch. */
   readonly wallMs: number;
-  /** An incarnation of the node that other nodes know. */
+  /** An incarnation of the node that its peers have seen. */
   readonly known?: number | undefined;
 }
 
@@ -53,16 +55,16 @@ export class Disk {
   #content = new Map<string, unknown>();
   #lastKey = '';
   #storeId: string;
-  /** The last incarnation that this store has counted. */
+  /** The last incarnation number that this store issued. */
   #incarnation = 0;
   #pending: PendingWrite[] = [];
-  /** Writes that a crash left unfinished. */
+  /** Writes that were still unconfirmed when the process crashed. */
   #unfinished: PendingWrite[] = [];
   #writing: {
     batch: readonly PendingWrite[];
     timer: ReturnType<VirtualClock['setTimeout']>;
   } | null = null;
-  /** How many times slower the disk is than usual. */
+  /** The factor by which write latency is multiplied. */
   slowness = 1;
 
   constructor({ clock, random }: DiskOptions) {
@@ -75,12 +77,12 @@ export class Disk {
     return this.#storeId;
   }
 
-  /** The durable value of `key`. */
+  /** Returns the durable value of `key`. */
   read(key: string): unknown {
     return this.#content.get(key);
   }
 
-  /** The last index of the durable log, or that of the snapshot if it is greater. */
+  /** Returns the last index of the durable log, or the snapshot's index if that is greater. */
   lastIndex(): number {
     const base = this.#content.get('base') as Stored['log']['base'] | undefined;
     const last = this.#lastKey === '' ? 0 : Number(this.#lastKey.slice(logKey(0).indexOf('/') + 1));
@@ -88,7 +90,8 @@ export class Disk {
   }
 
   /**
-   * Starts the next incarnation. `arrive` delivers confirmations to the event loop of the process.
+   * Opens the store for a new incarnation. `enqueue` delivers write confirmations to the process's
+   * event loop.
    */
   open(
     arrive: (done: () => void) => void,
@@ -118,15 +121,15 @@ export class Disk {
   }
 
   /**
-   * The process has died. Its unfinished writes are neither durable nor lost until `settle`
-   * decides.
+   * Records a process crash. Unconfirmed writes are neither durable nor lost until `settle` is
+   * called.
    */
   crash(): void {
     this.#unfinished = [...this.#stopWriting(), ...this.#pending];
     this.#pending = [];
   }
 
-  /** Decides which unfinished writes are durable: always a prefix of them. */
+  /** Applies a prefix of the writes that were unconfirmed at the crash, and discards the rest. */
   settle({ lost = Number.POSITIVE_INFINITY, wipe = false }: Loss): void {
     const kept = Math.max(0, this.#unfinished.length - lost);
     for (const waiting of this.#unfinished.slice(0, kept)) this.#apply(waiting);
@@ -143,15 +146,15 @@ export class Disk {
   }
 
   /**
-   * Silently loses durable writes, as no disk should. Tests use it to show that the invariants
-   * detect this.
+   * Silently deletes durable keys, like a faulty disk. Tests use this to prove that the invariants
+   * detect the loss.
    */
   lie(keys: readonly string[]): void {
     for (const key of keys) this.#content.delete(key);
     this.#lastKey = this.#findLast();
   }
 
-  /** A clean end completes the current write and drops the waiting ones. */
+  /** Closes the store gracefully: completes the write in progress and drops the queued writes. */
   #close(): void {
     for (const waiting of this.#stopWriting()) this.#apply(waiting);
     this.#pending = [];
@@ -171,7 +174,10 @@ export class Disk {
     ).join('');
   }
 
-  /** Writes that are requested during one write go together into the next. */
+  /**
+   * Starts writing all queued batches. Batches that arrive in the meantime are combined into the
+   * next write.
+   */
   #begin(): void {
     const batch = this.#pending;
     this.#pending = [];
@@ -226,7 +232,8 @@ export class Disk {
         entries: keys.map((key) => this.#content.get(key) as Entry),
       },
     };
-    // A real disk holds bytes, so the copy shares no object with a former process.
+    // Deep-copy the state: a real disk stores bytes, so it shares no objects with an earlier
+    // process.
     return JSON.parse(JSON.stringify(stored)) as Stored;
   }
 }

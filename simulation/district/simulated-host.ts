@@ -1,45 +1,46 @@
 /**
- * A simulated host: a monotonic clock with an offset and a drift, and the event loops of its
- * processes, which can stall and end.
+ * A simulated host: a monotonic clock with an offset and drift, and the event loops of its
+ * processes, which can stall and exit.
  *
- * A timer never fires early and always fires a little late, as on a real computer. After a stall,
- * an event loop first fires the timers that it missed and then handles what has arrived, as Node.js
- * does. While the host is suspended, its clock and all its processes stand still.
+ * As on a real computer, a timer never fires early and always fires slightly late. After a stall,
+ * an event loop first fires its overdue timers and then handles queued input, as Node.js does.
+ * While the host is suspended, its clock and all its processes are frozen.
  */
 import type { Clock, Suspension } from '../../actors/bus/clock.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /**
- * No computer's timer is exact. Where times are rounded, this also keeps timers from firing early.
+ * Latency added to every timer, because real timers are never exact. It also prevents rounding
+ * errors from firing a timer early.
  */
 const LATE_MS = 0.001;
-/** How soon a process checks, after it resumes, whether the clock stood still. */
+/** Delay after a resume before a process checks whether the host was suspended. */
 const CHECK_MS = 50;
 /**
- * A process whose timers fire more often than this within a second is in a busy loop. Busy nodes,
- * and nodes that find out that they were suspended, stay below a tenth of it.
+ * Maximum number of timer firings per second before a process counts as being in a busy loop. Busy
+ * nodes, and nodes that are recovering from a suspension, stay below a tenth of this limit.
  */
 const FIRINGS_MAX = 500;
 const FIRINGS_WITHIN_MS = 1_000;
 
 interface HostTimer {
   readonly fire: () => void;
-  /** On the host's clock. */
+  /** The deadline on the host's clock. */
   readonly dueMs: number;
   timer: ReturnType<VirtualClock['setTimeout']> | undefined;
   isCleared: boolean;
 }
 
-/** The monotonic clock of one host. It outlives the processes on the host. */
+/** The monotonic clock of a simulated host. It keeps running when processes on the host exit. */
 export class HostClock implements Clock {
   readonly #virtual: VirtualClock;
   #rate: number;
-  /** The clock showed `#sinceMs` when virtual time was `#sinceVirtualMs`. */
+  /** The clock's reading at the virtual time `#sinceVirtualMs`. */
   #sinceMs: number;
   #sinceVirtualMs: number;
   #isSuspended = false;
-  /** How long the clock has stood still in total. */
+  /** The total duration of all suspensions. */
   #suspendedMs = 0;
   #held: (() => void)[] = [];
   readonly #resumeListeners = new Set<() => void>();
@@ -60,7 +61,7 @@ export class HostClock implements Clock {
     return this.#isSuspended;
   }
 
-  /** Suspends the host: the clock stands still, and no timer fires. */
+  /** Suspends the host: the clock stops and no timers fire. */
   suspend(): void {
     this.#sinceMs = this.now();
     this.#sinceVirtualMs = this.#virtual.now();
@@ -68,8 +69,8 @@ export class HostClock implements Clock {
   }
 
   /**
-   * Resumes the host. `first` receives the length of the suspension before anything else happens on
-   * the host.
+   * Resumes the host. `beforeTimers` is called with the duration of the suspension before anything
+   * else runs on the host.
    */
   resume(first: (byMs: number) => void): void {
     const byMs = this.#virtual.now() - this.#sinceVirtualMs;
@@ -83,13 +84,16 @@ export class HostClock implements Clock {
     for (const wake of this.#resumeListeners) wake();
   }
 
-  /** Calls `wake` whenever the host resumes. The returned function ends this. */
+  /** Calls `listener` whenever the host resumes. Returns a function that removes the listener. */
   onResume(wake: () => void): () => void {
     this.#resumeListeners.add(wake);
     return () => this.#resumeListeners.delete(wake);
   }
 
-  /** Tells a process on this host how long the clock stood still, soon after it resumes. */
+  /**
+   * Creates a suspension detector for a process on this host. It reports the duration of each
+   * suspension shortly after the host resumes.
+   */
   watch(loop: Clock, jumped: (byMs: number) => void): Suspension {
     let knownMs = this.#suspendedMs;
     const look = () => {
@@ -100,7 +104,7 @@ export class HostClock implements Clock {
     return { look, stop: this.onResume(() => loop.setTimeout(look, CHECK_MS)) };
   }
 
-  /** Changes the drift to this many microseconds a second. The clock does not jump. */
+  /** Sets the clock's drift in parts per million, without making the clock jump. */
   drift(ppm: number): void {
     this.#sinceMs = this.now();
     if (!this.#isSuspended) this.#sinceVirtualMs = this.#virtual.now();
@@ -141,7 +145,9 @@ interface LoopTimer {
   isCleared: boolean;
 }
 
-/** The event loop of one process on a host. It is the clock of the process's node. */
+/**
+ * The event loop of a simulated process. It also serves as the clock of the node in that process.
+ */
 export class EventLoop implements Clock {
   readonly now: () => number;
   readonly #host: HostClock;
@@ -155,8 +161,8 @@ export class EventLoop implements Clock {
   #firingsSinceMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `reportBusyLoop` is called when timers fire again and again, because nothing else would end
-   * such a loop.
+   * `reportBusyLoop` is called when timers fire too often, because nothing else would end such a
+   * loop.
    */
   constructor(host: HostClock, reportBusyLoop = (message: string): void => assert(false, message)) {
     this.#host = host;
@@ -182,7 +188,10 @@ export class EventLoop implements Clock {
     this.#host.clearTimeout((timer as LoopTimer).hostTimer);
   };
 
-  /** Calls `hear` now, or when the stall ends. It is never called if the process ends first. */
+  /**
+   * Calls `handle` immediately, or when the current stall or suspension ends. The call is dropped
+   * if the process exits first.
+   */
   enqueue = (handle: () => void): void => {
     if (this.#isEnded) return;
     if (this.#isHeld) this.#arrivals.push(handle);
@@ -206,7 +215,7 @@ export class EventLoop implements Clock {
     this.#firings += 1;
     if (this.#firings === FIRINGS_MAX + 1) {
       const withinMs = (nowMs - this.#firingsSinceMs).toFixed(1);
-      this.#reportBusyLoop(`${this.#firings} of its timers have rung within ${withinMs} ms`);
+      this.#reportBusyLoop(`busy loop: ${this.#firings} timers fired within ${withinMs} ms`);
     }
     fire();
   }
@@ -223,7 +232,7 @@ export class EventLoop implements Clock {
     for (const run of held) if (!this.#isEnded) run();
   }
 
-  /** Ends the process. None of its timers or handlers runs again. */
+  /** Terminates the process. None of its timers or handlers run afterwards. */
   end(): void {
     this.#isEnded = true;
     this.#stopListening();

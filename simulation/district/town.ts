@@ -1,6 +1,6 @@
 /**
- * Generates a district of any size for simulations: plain crossroads on a grid or along a line,
- * every third with a pedestrian crossing. Greens are short, so that stages change often.
+ * Generates a district of any size for simulations: simple crossroads on a grid or along a line,
+ * with a pedestrian crossing at every third one. Greens are short, so that stages change often.
  */
 
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
@@ -10,13 +10,25 @@ import type { District } from '../../protocol/district/whole-district.ts';
 const BLOCK_M = 300;
 const SPEED_MPS = 14;
 
-/** The layout and the name of a generated town. */
+/** Options for {@link createDistrict}. */
 export interface TownOptions {
+  /** The layout of the intersections. Defaults to `grid`. */
   readonly shape?: 'grid' | 'line';
+  /** The district's name. Defaults to `town`. */
   readonly name?: string;
 }
 
-/** A district of `count` intersections, each with its own node. Names sort by number. */
+/**
+ * Generates a district of simple crossroads, each controlled by its own node. Intersections are
+ * named `x1`, `x2`, … and nodes `n1`, `n2`, …. The numbers are zero-padded to equal length, so that
+ * the ids sort numerically.
+ *
+ * @param count The number of intersections.
+ * @returns A district that can be passed to `createSimulation` or `createNode`.
+ * @example
+ * const district = createDistrict(5, { shape: 'line', name: 'main-street' });
+ * const simulation = createSimulation({ seed: 1, district });
+ */
 export const town = (count: number, { shape = 'grid', name = 'town' }: TownOptions = {}) => {
   const width = shape === 'line' ? count : Math.ceil(Math.sqrt(count));
   const digits = String(count).length;
@@ -34,7 +46,7 @@ export const town = (count: number, { shape = 'grid', name = 'town' }: TownOptio
   return district;
 };
 
-/** A signal group with short greens. */
+/** Creates a signal group with short green times. */
 export const group = (id: string, kind: Group['kind'] = 'vehicle'): Group => ({
   id,
   kind,
@@ -44,7 +56,7 @@ export const group = (id: string, kind: Group['kind'] = 'vehicle'): Group => ({
   redClearanceS: 1,
 });
 
-/** A plain crossroads of two streets. */
+/** Creates a simple crossroads of two streets. */
 export const crossroads = (label: string, place: number, width: number): Intersection => {
   const hasWalk = place % 3 === 0;
   const walk = hasWalk ? ['walk'] : [];
@@ -78,7 +90,10 @@ interface Streets {
   readonly label: (place: number) => string;
 }
 
-/** Streets in both directions to the neighbours on the right and below. */
+/**
+ * Creates the links in both directions between an intersection and its neighbours in the next
+ * column and the next row.
+ */
 export const links = (place: number, { width, count, label }: Streets): Link[] => {
   const right = (place + 1) % width === 0 ? [] : [place + 1];
   return [...right, place + width]

@@ -1,29 +1,38 @@
 /**
- * The virtual clock. Time jumps to the next deadline and never past it, so that years pass in
- * minutes and a seed gives the same run twice. Timers are kept in a heap, because a city arms
- * thousands of them.
+ * A virtual clock. Time jumps directly to the next deadline and never skips one, so years can be
+ * simulated in minutes and runs are reproducible. Timers are stored in a binary heap, because a
+ * simulation schedules thousands of them.
  */
 import { assert } from '../../protocol/assert.ts';
 
-/** More timers than this at one instant are an endless loop in which no time passes. */
+/**
+ * Maximum number of timers that may fire at the same timestamp. More indicates an infinite loop in
+ * which time does not advance.
+ */
 const SAME_INSTANT_MAX = 100_000;
 
 interface Timer {
   readonly atMs: number;
-  /** Timers of one instant fire in the order in which they were armed. */
+  /**
+   * Sequence number, so that timers with the same deadline fire in the order in which they were
+   * scheduled.
+   */
   readonly order: number;
   readonly fire: () => void;
   isCleared: boolean;
 }
 
-/** XState's `Clock`, with `now` and with methods that let time pass. Time starts at `startMs`. */
+/** An XState `Clock` with `now` and with methods that advance time. Time starts at `startMs`. */
 export class VirtualClock {
   #nowMs: number;
   #order = 0;
   #heap: Timer[] = [];
-  /** Cleared timers stay in the heap until they are due or outnumber the others. */
+  /**
+   * The number of cancelled timers in the heap. They are removed when they are due or outnumber the
+   * active timers.
+   */
   #cleared = 0;
-  /** The number of timers that have fired at this instant. */
+  /** The number of timers that have fired at the current timestamp. */
   #sameInstant = 0;
 
   constructor(startMs = 0) {
@@ -46,13 +55,13 @@ export class VirtualClock {
     if (this.#cleared > 64 && this.#cleared * 2 > this.#heap.length) this.#removeCleared();
   };
 
-  /** When the next timer is due; undefined when none is armed. */
+  /** Returns the deadline of the next timer, or undefined if no timer is pending. */
   nextMs(): number | undefined {
     while (this.#heap[0]?.isCleared) this.#pop();
     return this.#heap[0]?.atMs;
   }
 
-  /** Fires every timer due up to and including `untilMs` and leaves the clock there. */
+  /** Fires all timers that are due at or before `untilMs`, and advances the clock to `untilMs`. */
   run(untilMs: number): void {
     while (this.step(untilMs)) {
       // Each step fires one timer.
@@ -60,8 +69,8 @@ export class VirtualClock {
   }
 
   /**
-   * Fires the next timer due up to and including `untilMs`. If there is none, returns false and
-   * leaves the clock at `untilMs`.
+   * Fires the next timer that is due at or before `untilMs`. If there is none, advances the clock
+   * to `untilMs` and returns false.
    */
   step(untilMs: number): boolean {
     const next = this.nextMs();
@@ -72,15 +81,12 @@ export class VirtualClock {
     const timer = this.#pop();
     this.#sameInstant = timer.atMs > this.#nowMs ? 1 : this.#sameInstant + 1;
     this.#nowMs = Math.max(this.#nowMs, timer.atMs);
-    assert(this.#sameInstant <= SAME_INSTANT_MAX, `timers ring on and on at ${this.#nowMs} ms`);
+    assert(this.#sameInstant <= SAME_INSTANT_MAX, `infinite timer loop at ${this.#nowMs} ms`);
     timer.fire();
     return true;
   }
 
-  /**
-   * Lets time pass without firing the timers that fall due, as in a process that is stopped or
-   * busy.
-   */
+  /** Advances time without firing timers, as in a process that is stopped or busy. */
   stall(ms: number): void {
     this.#nowMs += ms;
   }
@@ -90,18 +96,18 @@ export class VirtualClock {
     const last = this.#heap.pop() as Timer;
     if (first !== last) this.#siftDown(last);
     if (first.isCleared) this.#cleared -= 1;
-    // A timer that is cleared after it fired must not be counted.
+    // Mark the timer, so that cancelling it after it has fired does not increase `#cleared`.
     first.isCleared = true;
     return first;
   }
 
   #removeCleared(): void {
-    // A sorted list is a heap.
+    // A sorted array is a valid min-heap.
     this.#heap = this.#heap.filter(({ isCleared }) => !isCleared).sort(order);
     this.#cleared = 0;
   }
 
-  /** Adds a timer at the end, and lets it rise above all that are later. */
+  /** Appends a timer to the heap and moves it up past all later timers. */
   #siftUp(timer: Timer): void {
     const heap = this.#heap;
     let place = heap.length;
@@ -115,7 +121,7 @@ export class VirtualClock {
     heap[place] = timer;
   }
 
-  /** Puts a timer in place of the first, and lets it sink below all that are sooner. */
+  /** Replaces the root of the heap with a timer and moves it down past all earlier timers. */
   #siftDown(timer: Timer): void {
     const heap = this.#heap;
     let place = 0;

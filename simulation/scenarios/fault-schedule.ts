@@ -1,23 +1,28 @@
 /**
- * Draws a schedule of faults from a seed: loss, duplication, reordering, latency, cuts, partitions
- * of any shape, crashes with and without the disk's last writes, lost disks, clean stops, stalls,
- * suspended hosts, slow disks and drifting clocks.
+ * Generates a fault schedule from a seed. Faults include message loss, duplication, reordering and
+ * latency; link cuts and arbitrary partitions; crashes with or without loss of the last writes;
+ * lost disks, graceful stops, stalls, host suspensions, slow disks and clock drift.
  */
 import type { Faults as Weather } from '../../transport/memory.ts';
 import { type Random, random } from '../district/random.ts';
 import type { Fault, FaultAction } from './faults.ts';
 
-/** Long enough for every side to found a group and to elect a leader. */
+/** Long enough for each side of the partition to bootstrap a cluster and elect a leader. */
 const INITIAL_PARTITION_MS = 12_000;
 
 export const faultLevels = ['none', 'light', 'heavy'] as const;
-/** How much goes wrong in a simulation. */
+/**
+ * The intensity of fault injection in `simulate`:
+ * - `none`: no faults.
+ * - `light`: one fault every 20 s on average, without lost disks or host suspensions.
+ * - `heavy`: one fault every 4 s on average, of any kind and with longer durations.
+ */
 export type FaultLevel = (typeof faultLevels)[number];
 
 type Kind = FaultAction['kind'];
 
 interface Severity {
-  /** The mean time between two faults. In milliseconds. */
+  /** The mean time between faults. */
   readonly everyMs: number;
   readonly forMsMax: number;
   readonly stallMsMax: number;
@@ -25,7 +30,7 @@ interface Severity {
   readonly lossRatioMax: number;
   readonly latencyMsMax: number;
   readonly slownessMax: number;
-  /** How often each kind is drawn, relative to the others. */
+  /** The relative frequency of each kind of fault. */
   readonly weights: Readonly<Record<Kind, number>>;
 }
 
@@ -75,7 +80,7 @@ const heavy: Severity = {
 
 const severities = { light, heavy } as const;
 
-/** The errors of a city's clocks at a level. */
+/** Returns the bounds of the clock errors for a fault level. */
 export const clockErrorsAt = (level: FaultLevel) =>
   level === 'none'
     ? undefined
@@ -85,21 +90,21 @@ export interface ScheduleOptions {
   readonly seed: number;
   readonly nodes: readonly string[];
   readonly level: FaultLevel;
-  /** When the last fault has ended. */
+  /** The virtual time by which all faults have ended. */
   readonly untilMs: number;
 }
 
-/** The faults of a seed, in order. */
+/** Generates the faults for a seed, in chronological order. */
 export const drawSchedule = ({ seed, nodes, level, untilMs }: ScheduleOptions): Fault[] => {
   if (level === 'none') return [];
   const severity = severities[level];
   const draw = random(seed, 'faults');
   const faults: Fault[] = [];
-  // Some districts are founded while the network is faulty, most are not.
+  // In 30 % of the runs, faults can already occur during cluster bootstrap.
   let atMs = draw.chance(0.3) ? 0 : 8_000;
   for (;;) {
-    // The gaps are distributed exponentially, so that faults come in bursts and there are quiet
-    // times too.
+    // The intervals are exponentially distributed, which produces both bursts of faults and quiet
+    // periods.
     atMs += -Math.log(1 - draw.next()) * severity.everyMs;
     if (atMs >= untilMs) return faults;
     const fault = drawFault(draw, { nodes, severity });
@@ -108,7 +113,7 @@ export const drawSchedule = ({ seed, nodes, level, untilMs }: ScheduleOptions): 
   }
 };
 
-/** A partition while the district is founded, so that several groups are founded. */
+/** Generates a partition at startup, so that several clusters bootstrap independently. */
 export const initialPartition = ({
   seed,
   nodes,
@@ -141,7 +146,7 @@ const drawFault = (
 ): FaultAction & { forMs: number } => {
   const kind = drawKind(draw, severity.weights);
   const node = draw.pick(nodes);
-  // Many faults are short, some are long.
+  // Squaring makes most faults short and a few long.
   const forMs = severity.forMsMax * draw.next() ** 2;
   switch (kind) {
     case 'crash': {
@@ -169,7 +174,10 @@ const drawFault = (
   }
 };
 
-/** One direction, both directions, or everything that one node sends or receives. */
+/**
+ * Generates link cuts: one direction of a link, both directions, or all outgoing or all incoming
+ * links of one node.
+ */
 const drawCuts = (draw: Random, nodes: readonly string[]): [string, string][] => {
   const [one = '', ...others] = draw.shuffle(nodes);
   const [other = one] = others;
@@ -188,7 +196,7 @@ const drawCuts = (draw: Random, nodes: readonly string[]): [string, string][] =>
   }
 };
 
-/** Two or three sides of any size, or one node alone. */
+/** Generates the sides of a partition: two or three sides of any size, or one isolated node. */
 const drawSides = (draw: Random, nodes: readonly string[]): string[][] => {
   const mixed = draw.shuffle(nodes);
   if (draw.chance(0.25)) return [mixed.slice(0, 1), mixed.slice(1).sort()];

@@ -1,12 +1,12 @@
 /**
- * Faults as plain data, so that a failing run can be printed, replayed and shortened. Every fault
- * has a start, and most have a duration after which they end by themselves.
+ * Represents faults as plain data, so that a failing run can be printed, replayed and minimised.
+ * Every fault has a start time, and most end automatically after a duration.
  */
 import type { Faults as Weather } from '../../transport/memory.ts';
 import type { City } from '../district/city.ts';
 import { canLoseDisk } from './survivable-losses.ts';
 
-/** A fault without its time. */
+/** A fault without its start time and duration. */
 export type FaultAction =
   | {
       readonly kind: 'crash';
@@ -24,10 +24,10 @@ export type FaultAction =
   | { readonly kind: 'partition'; readonly sides: readonly (readonly string[])[] }
   | { readonly kind: 'weather'; readonly weather: Partial<Weather> };
 
-/** A fault with its start and its duration. In virtual milliseconds. */
+/** A fault with its start time and duration, in virtual milliseconds. */
 export type Fault = FaultAction & { readonly atMs: number; readonly forMs: number };
 
-/** The time of day of a host that lost its disk is set back by this much. */
+/** The amount by which a host's wall clock is set back when the host loses its disk. */
 const SET_BACK_MS = 600_000;
 const noNetworkFaults: Partial<Weather> = {
   lossRatio: 0,
@@ -37,7 +37,7 @@ const noNetworkFaults: Partial<Weather> = {
   latencyMsMax: 1,
 };
 
-/** Schedules the faults in a city. */
+/** Schedules faults in a simulation. */
 export const inject = (city: City, faults: readonly Fault[]): void => {
   for (const fault of faults) {
     city.at(fault.atMs, () => {
@@ -47,7 +47,7 @@ export const inject = (city: City, faults: readonly Fault[]): void => {
   }
 };
 
-/** Starts a fault and returns the function that ends it. */
+/** Starts a fault and returns a function that ends it. */
 const begin = (city: City, fault: Fault): (() => void) => {
   switch (fault.kind) {
     case 'crash': {
@@ -58,9 +58,10 @@ const begin = (city: City, fault: Fault): (() => void) => {
     case 'wipe': {
       const { node } = fault;
       city.kill(node);
-      // So the time of day does not reveal former incarnations.
+      // Set the wall clock back, so that the node cannot derive a newer incarnation number from it.
       city.setWall(node, city.place(node).wallAheadMs - SET_BACK_MS);
-      // Whether the cluster survives the loss of this disk depends on the moment of the loss.
+      // Decide at restart whether to wipe the disk, because the cluster's ability to survive the
+      // loss changes over time.
       return () =>
         city.whenAwake(node, () => city.restart(node, { wipe: canLoseDisk(city, node) }));
     }

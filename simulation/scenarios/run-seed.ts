@@ -1,6 +1,6 @@
 /**
- * Runs one seed: a city with the faults of the seed, and then a quiet time in which the city must
- * converge. The same options give the same run.
+ * Runs one seed: a simulation with the seed's faults, followed by a fault-free period in which the
+ * cluster must converge. The same options always produce the same run.
  */
 
 import { isShared } from '../../protocol/district/queries.ts';
@@ -20,83 +20,109 @@ import {
 import { type Fault, inject } from './faults.ts';
 import { callForGreens, giveOrders, proposePlans, requestReads } from './workload.ts';
 
-/** What is simulated, and which faults happen. */
+/** Options for {@link simulate}: the district to simulate and the faults to inject. */
 export interface SimulateOptions {
+  /** The seed for all randomness, including the fault schedule. */
   readonly seed: number;
-  /** The number of nodes of a generated town. */
+  /** The number of nodes in the generated district. Ignored if `district` is set. */
   readonly nodes: number;
-  /** A district to simulate in place of a generated town. */
+  /** A district to simulate instead of a generated one. */
   readonly district?: District;
-  /** How long faults go on. The quiet time is added to it. In virtual milliseconds. */
+  /**
+   * The duration of fault injection, in virtual milliseconds. The convergence period follows it.
+   */
   readonly durationMs: number;
+  /** The intensity of fault injection. */
   readonly faults: FaultLevel;
   /**
-   * Makes intersections shared: each by this many nodes, or with `true` by numbers that the seed
-   * draws.
+   * Generates shared intersections. A number sets the nodes per intersection; `true` chooses the
+   * numbers randomly from the seed.
    */
   readonly shared?: boolean | Sharers;
-  /** Founds the district during a partition and without `expect`, the expected number of nodes. */
+  /**
+   * Starts the nodes in a partitioned network and without `expect` (the expected number of nodes),
+   * so that several clusters bootstrap and must merge.
+   */
   readonly apart?: boolean;
-  /** Whether people order yellow flash, dark lamps and stages meanwhile. */
+  /**
+   * Whether to issue random operator overrides during the run: flashing amber, dark lamps or a
+   * fixed stage.
+   */
   readonly orders?: boolean;
-  /** The faults of the seed's schedule that happen, by their positions; all by default. */
+  /** The indices of the scheduled faults to inject. Defaults to all of them. */
   readonly only?: readonly number[];
-  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  /**
+   * Runs the machines on XState's own interpreter instead of compiling them. This is slower and
+   * gives the same results.
+   */
   readonly reference?: boolean | undefined;
+  /** Receives the journal lines of all nodes, and a line for each injected fault. */
   readonly journal?: (line: JournalLine) => void;
-  /** Called now and then with the virtual time that has passed and the end of the run. */
+  /**
+   * Called periodically with the current virtual time and the time at which fault injection ends.
+   */
   readonly progress?: (nowMs: number, untilMs: number) => void;
 }
 
-/** The result of running one seed. */
+/** The result of {@link simulate}: statistics of the run and any invariant violations. */
 export interface Outcome {
   readonly kind: 'summary';
   readonly seed: number;
   readonly nodes: number;
+  /** The total simulated time, including the convergence period. */
   readonly virtualSeconds: number;
+  /** The number of scheduled faults. */
   readonly faults: number;
   readonly leaderChanges: number;
   readonly crashes: number;
+  /** The number of restarts with an empty disk. */
   readonly wipes: number;
   readonly partitions: number;
   readonly cuts: number;
   readonly stalls: number;
   readonly suspensions: number;
+  /** The number of committed log entries, summed over all clusters. */
   readonly commits: number;
-  /** Reads that a leader answered under its lease. */
+  /** The number of reads that leaders served under a lease. */
   readonly reads: number;
+  /** The number of clusters that formed during the run. */
   readonly groups: number;
-  /** Nodes that left their group for another one. */
+  /** The number of times a node left its cluster to merge into another one. */
   readonly yields: number;
-  /** Restarts above a later incarnation that others knew. */
+  /** The number of restarts caused by peers having seen a newer incarnation. */
   readonly outbids: number;
-  /**
-   * Shared intersections multiplied by the hours they ran, and the grants, releases and greens
-   * there.
-   */
+  /** The number of shared intersections multiplied by the simulated hours. */
   readonly intersectionHours: number;
+  /** The number of committed right-of-way grants at shared intersections. */
   readonly grants: number;
+  /** The number of committed right-of-way releases at shared intersections. */
   readonly releases: number;
+  /** The number of greens shown at shared intersections. */
   readonly greens: number;
-  /** How long the city took to converge after the last fault. In virtual seconds. */
+  /**
+   * The time from the last fault to convergence in virtual seconds, or null if the run did not
+   * converge.
+   */
   readonly settledSeconds: number | null;
+  /** The number of timers that fired. */
   readonly events: number;
+  /** The invariant violations. Empty if the run passed. */
   readonly violations: readonly Violation[];
 }
 
-/** A plan is proposed at this interval, which keeps the log growing. In virtual milliseconds. */
+/** Interval between plan proposals, which keep the log growing. */
 const PLAN_MS = 3_000;
-/** Nodes are asked to read at this interval, which also falls just after a change of leader. */
+/** Interval between read requests, chosen so that some reads occur just after a leader change. */
 const READ_MS = 730;
-/** At each shared intersection a green is requested at this interval. */
+/** Interval between preemption calls at each shared intersection. */
 const CALL_MS = 240_000;
-/** Orders are given at this interval. */
+/** Interval between operator overrides. */
 const ORDERS_MS = 20_000;
 const PROGRESS_MS = 30_000;
-/** How often convergence is checked. */
+/** Interval between convergence checks. */
 const CHECK_MS = 100;
 
-/** The faults of the seed's schedule that happen in this run. */
+/** Generates the faults that a run with these options injects. */
 export const faultsOf = (options: SimulateOptions): Fault[] => {
   const { seed, durationMs, faults, apart, only } = options;
   const { ids } = createCity({ seed, district: districtOf(options), reference: options.reference });
@@ -106,7 +132,17 @@ export const faultsOf = (options: SimulateOptions): Fault[] => {
   return only ? schedule.filter((_, place) => only.includes(place)) : schedule;
 };
 
-/** Runs one seed. Violations are part of the result and are not thrown. */
+/**
+ * Runs a deterministic fault-injection test. Simulates a district under a workload and a seeded
+ * fault schedule, checks the invariants throughout, and finally checks that the cluster converges.
+ *
+ * @param options The district, the seed and the faults.
+ * @returns The statistics of the run. Invariant violations are returned in `violations` and are not
+ * thrown.
+ * @example
+ * const outcome = await simulate({ seed: 1, nodes: 5, durationMs: 60_000, faults: 'heavy' });
+ * console.log(outcome.violations);
+ */
 export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   const { seed, durationMs, faults: level, journal, progress } = options;
   const clocks = clockErrorsAt(level);
@@ -147,23 +183,26 @@ const districtOf = (options: SimulateOptions): District => {
   return district;
 };
 
-/** Ends all faults, and returns how long the city takes to converge. */
+/**
+ * Ends all faults and runs until the convergence deadline. Returns the time to convergence, or null
+ * if the simulation did not converge.
+ */
 const awaitConvergence = async (city: City): Promise<number | null> => {
   if (city.violations.length > 0) return null;
   city.heal();
   for (const id of city.ids) city.restart(id);
   const [healedMs, since] = [city.now(), progressOf(city)];
   let settledMs: number | null = null;
-  let complaint: string | undefined = 'nothing has happened';
+  let complaint: string | undefined = 'convergence was never checked';
   while (city.now() - healedMs < CONVERGENCE_MS_MAX && city.violations.length === 0) {
     await city.run(city.now() + CHECK_MS);
     complaint = whyNotConverged(city, since);
-    // A city has converged only if it stays so.
+    // Convergence only counts if it lasts until the deadline.
     if (complaint !== undefined) settledMs = null;
     else settledMs ??= city.now() - healedMs;
   }
   if (complaint !== undefined && city.violations.length === 0) {
-    const message = `${CONVERGENCE_MS_MAX / 1000} s after the last fault ${complaint}`;
+    const message = `not converged ${CONVERGENCE_MS_MAX / 1000} s after the last fault: ${complaint}`;
     city.invariants.violate('it settles', 'city', message);
   }
   return settledMs;

@@ -26,7 +26,7 @@ export interface RunTotals extends Readonly<Record<(typeof summedCounts)[number]
   readonly nodes: number;
   readonly virtualSeconds: number;
   readonly wallSeconds: number;
-  /** Virtual time divided by wall time. */
+  /** The ratio of virtual time to wall-clock time. */
   readonly speed: number;
   readonly intersectionHours: number;
   readonly groups: number;
@@ -35,7 +35,7 @@ export interface RunTotals extends Readonly<Record<(typeof summedCounts)[number]
   readonly violations: readonly (Outcome['violations'][number] & { readonly seed: number })[];
 }
 
-/** The sums of all runs. `wallMs` is how long they took together. */
+/** Sums the outcomes of all runs. `wallMs` is their total wall-clock duration. */
 export const totalOf = (outcomes: readonly Outcome[], wallMs: number): RunTotals => {
   const sum = (of: (outcome: Outcome) => number) =>
     outcomes.reduce((total, outcome) => total + of(outcome), 0);

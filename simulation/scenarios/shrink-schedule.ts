@@ -2,12 +2,12 @@
 import { faultsOf, type Outcome, type SimulateOptions, simulate } from './run-seed.ts';
 import { shrink } from './shrink.ts';
 
-/** The most runs in a search for a shorter schedule. */
+/** Maximum number of simulation runs when minimising a schedule. */
 const SHRINK_RUNS_MAX = 300;
 
 /**
- * Returns the indices of a subset of the faults that still violates the first invariant that
- * `failed` violated. Calls `onAttempt` with the number of faults before each run.
+ * Returns the indices of a subset of the faults that still violates the same invariant as the first
+ * violation in `failed`. Calls `onAttempt` with the number of faults before each run.
  */
 export const shrinkSchedule = (
   { only, ...base }: SimulateOptions,

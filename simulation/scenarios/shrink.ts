@@ -1,19 +1,19 @@
 /**
- * Searches for a shorter schedule of faults that ends in the same violation. It drops half of the
- * faults, then quarters, and so on down to single faults (delta debugging, Zeller and Hildebrandt,
- * TSE 2002).
+ * Searches for a shorter fault schedule that causes the same violation. The search removes halves
+ * of the schedule, then quarters, and so on down to single faults (delta debugging; Zeller and
+ * Hildebrandt, TSE 2002).
  */
 
 export interface ShrinkOptions {
-  /** Positions in the schedule that are known to fail together. */
+  /** The indices of a set of faults that is known to cause the failure. */
   readonly places: readonly number[];
-  /** Whether these faults alone still fail. */
+  /** Resolves to true if this subset of the faults still causes the failure. */
   readonly fails: (places: readonly number[]) => Promise<boolean>;
-  /** The greatest number of runs. */
+  /** Maximum number of runs. */
   readonly runsMax: number;
 }
 
-/** The smallest failing set of positions that was found. */
+/** Returns the smallest failing set of indices that the search finds. */
 export const shrink = async ({ places, fails, runsMax }: ShrinkOptions): Promise<number[]> => {
   let kept = [...places];
   let runs = 0;

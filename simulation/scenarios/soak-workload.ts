@@ -1,6 +1,6 @@
 /**
- * The ordinary workload of a city, for long runs that measure memory: changing plans, preemption
- * calls, a node that crashes now and then and one that stops cleanly.
+ * A typical workload for soak tests that measure memory: plan changes, preemption calls, and
+ * occasional crashes and graceful stops.
  */
 import { concerns } from '../../machines/node.ts';
 import type { Seal } from '../../protocol/cluster/message-authentication.ts';
@@ -9,12 +9,18 @@ import { proposePlans } from './workload.ts';
 
 const CALL_MS = 60_000;
 const CHURN_MS = 150_000;
-/** How long a node is down. */
+/** How long a crashed or stopped node stays down. */
 const AWAY_MS = 20_000;
-/** The invariants keep this many records of each kind. Their memory is not what is measured. */
+/**
+ * Maximum number of records of each kind that the invariant checker retains, so that its memory
+ * does not distort the measurement.
+ */
 const RECORDS_MAX = 500;
 
-/** Starts a city with an endless workload and a new plan at this interval. */
+/**
+ * Starts a simulation with an endless workload that proposes a new plan every `planMs`
+ * milliseconds.
+ */
 export const startSoakCity = (seed: number, nodes: number, planMs: number, seal?: Seal): City => {
   const city = createCity({ seed, district: nodes, seal });
   const draw = city.random('everyday');
@@ -51,7 +57,7 @@ const trimRecords = (city: City): void => {
   }
 };
 
-/** The length of each machine's context as JSON, by concern. */
+/** Returns the length of each machine's context as JSON, keyed by machine name. */
 export const contextSizes = (city: City, id: string): Record<string, number> =>
   Object.fromEntries(
     (Object.keys(concerns) as (keyof typeof concerns)[]).map((concern) => {

@@ -1,6 +1,6 @@
 /**
- * The workload of a simulated city: plans, preemption calls and reads at regular intervals.
- * Something is therefore committed and read whatever else happens.
+ * The workload of a simulation: periodic plan proposals, preemption calls and reads. The workload
+ * ensures that commits and reads occur during every fault.
  */
 
 import type { Replica } from '../../machines/consensus/replica-state.ts';
@@ -8,10 +8,10 @@ import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { City } from '../district/city.ts';
 
-/** The ids of these plans and calls start with this. */
+/** The id prefix of the plans and preemption calls that the workload generates. */
 export const WORKLOAD_PREFIX = 'load.';
 
-/** Proposes a plan every `everyMs` to a running node. */
+/** Proposes a plan through a random running node every `intervalMs`. */
 export const proposePlans = (city: City, everyMs: number): void => {
   const draw = city.random('load');
   let count = 0;
@@ -20,7 +20,8 @@ export const proposePlans = (city: City, everyMs: number): void => {
     const running = city.running();
     if (running.length === 0) return;
     const asked = draw.pick(running);
-    // The plan fits the state of the leader, so that it is adopted whichever node proposes it.
+    // Build the plan from the leader's state, so that it is adopted regardless of which node
+    // proposes it.
     const state = replicaOf(city, leaderOf(city) ?? asked)?.state;
     if (!state || state.members.length === 0) return;
     count += 1;
@@ -32,10 +33,12 @@ export const proposePlans = (city: City, everyMs: number): void => {
 
 const ORDER_MS = 60_000;
 
-/** How long a caller needs the green. In seconds. */
+/** The duration of the green that a preemption call requests, in seconds. */
 const CALL_S = 12;
 
-/** Requests a green for a random group of a shared intersection every `everyMs`. */
+/**
+ * Proposes a preemption call for a random signal group of a shared intersection every `intervalMs`.
+ */
 export const callForGreens = (city: City, everyMs: number): void => {
   const draw = city.random('callers');
   const shared = city.district.intersections.filter(isShared);
@@ -61,8 +64,8 @@ export const callForGreens = (city: City, everyMs: number): void => {
 };
 
 /**
- * Every `everyMs` people order yellow flash, dark lamps or a stage somewhere, for a minute or until
- * they order signals again.
+ * Issues or cancels an operator override at a random intersection every `intervalMs`. An override
+ * selects flashing amber, dark lamps or a stage, and lasts for a minute or until it is cancelled.
  */
 export const giveOrders = (city: City, everyMs: number): void => {
   const draw = city.random('orders');
@@ -81,12 +84,12 @@ export const giveOrders = (city: City, everyMs: number): void => {
   city.at(city.now() + everyMs, give);
 };
 
-/** How many nodes are asked to read at once, besides the leader. */
+/** The number of random nodes that receive each read request, in addition to the leader. */
 const READERS = 3;
 
 /**
- * Asks the leader and some other nodes to read every `everyMs`, so that former leaders are asked
- * too.
+ * Requests a read from the leader and from several random nodes every `intervalMs`, so that former
+ * leaders are tested too.
  */
 export const requestReads = (city: City, everyMs: number): void => {
   const draw = city.random('readers');
@@ -99,7 +102,7 @@ export const requestReads = (city: City, everyMs: number): void => {
   city.at(city.now() + everyMs, read);
 };
 
-/** The node that leads in the latest term, according to the nodes' own states. */
+/** Returns the running node that considers itself leader in the highest term. */
 export const leaderOf = (city: City): string | undefined => {
   let [latest, leader]: [number, string | undefined] = [-1, undefined];
   for (const id of city.running()) {

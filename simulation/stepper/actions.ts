@@ -1,15 +1,16 @@
 /**
- * Turns actions into functions, which work in XState's way: what acts on the world is handed to the
- * actor's executor, and the context is passed on from one to the next. The frequent ones are done
- * here: `assign`, for which XState works out the whole snapshot, and `emit` and `enqueueActions`, for
- * which it creates a dozen functions each time. All others are left to XState.
+ * Compiles actions into functions with XState's semantics: side effects are passed to the actor's
+ * action executor, and each action sees the context that the previous one produced. The most
+ * frequent built-in actions are implemented here: `assign`, for which XState rebuilds the whole
+ * snapshot, and `emit` and `enqueueActions`, for which XState allocates a dozen closures per call.
+ * All other built-in actions are delegated to XState.
  */
 import { type AnyActorScope, assign, type EventObject, emit, enqueueActions } from 'xstate';
 import { type Active, type Chart, type Reference, type Snapshot, snapshotAfter } from './chart.ts';
 import { Assignment, Emission, requestsOf } from './enqueued-actions.ts';
 import { guardOf } from './guard.ts';
 
-/** An action of XState's, which knows how to carry itself out. */
+/** A built-in XState action, with its internal `resolve` and `execute` functions. */
 interface Builtin {
   readonly type: string;
   readonly resolve: (
@@ -31,23 +32,23 @@ const resolveAssign = resolverOf(assign({}));
 const resolveEmit = resolverOf(emit({ type: '' }));
 const resolveEnqueued = resolverOf(enqueueActions(() => {}));
 
-/** A step that is under way. */
+/** The mutable state of a macrostep in progress. */
 export interface Step {
   readonly scope: AnyActorScope;
-  /** Events that the machine raises, to be handled within the step. */
+  /** The internal queue of raised events, which are processed within the same macrostep. */
   readonly raised: EventObject[];
   event: EventObject;
   snapshot: Snapshot;
   active: Active;
 }
 
-/** Replaces the step's snapshot by the one after the action, in the same state. */
+/** A compiled action. It updates the step's snapshot without changing the active states. */
 export type Action = (step: Step, params?: unknown) => void;
 
 type Computed = (given: object, params: unknown) => unknown;
 type Fields = Record<string, unknown>;
 
-/** The function of an action, which a machine gives inline or by name. */
+/** Compiles an inline or named action. */
 export const actionOf = (chart: Chart, action: Reference): Action => {
   if (typeof action === 'function') return performerOf(chart, action.name || '(anonymous)', action);
   const { type, params } = typeof action === 'string' ? { type: action } : action;
@@ -78,7 +79,7 @@ const infoOf = ({ snapshot, event, scope }: Step) => ({
   system: scope.system,
 });
 
-/** Spawns an actor through an `assign` of XState's, which adds the child to the snapshot. */
+/** Spawns an actor through XState's own `assign`, which adds the child to the snapshot. */
 const spawnIn = (step: Step, args: readonly unknown[]): unknown => {
   let child: unknown;
   const spawning = assign(({ spawn }) => {
@@ -89,7 +90,10 @@ const spawnIn = (step: Step, args: readonly unknown[]): unknown => {
   return child;
 };
 
-/** Keeps the context object if no value changes, which is the case for most events. */
+/**
+ * Applies an `assign`. Reuses the context object if no value changes, which is the case for most
+ * events.
+ */
 const assignIn = (step: Step, assignment: unknown, params: unknown): void => {
   const { event, scope } = step;
   const { context } = step.snapshot;
@@ -114,7 +118,7 @@ const evaluateFields = (fields: Fields, given: object, params: unknown): Fields 
   return values;
 };
 
-/** Whether the context certainly has all these values already. */
+/** Returns true if the context already contains all of these values. May return false negatives. */
 const isContainedIn = (context: Fields, changes: Fields): boolean => {
   for (const key in changes) {
     const value = changes[key];
@@ -123,7 +127,7 @@ const isContainedIn = (context: Fields, changes: Fields): boolean => {
   return Object.getOwnPropertySymbols(changes).length === 0;
 };
 
-/** Hands an event that the machine emits to the actor, as XState does. */
+/** Emits an event through the actor's action executor, as XState does. */
 const emitIn = (step: Step, emission: unknown, params: unknown): void => {
   const { scope } = step;
   const info = infoOf(step);
@@ -154,7 +158,7 @@ const byXState =
     for (const action of resolveIn(step, builtin, params) ?? []) actionOf(chart, action)(step);
   };
 
-/** Lets XState run one of its built-in actions. Returns the actions that follow from it. */
+/** Delegates a built-in action to XState. Returns any further actions that it produces. */
 const resolveIn = (
   step: Step,
   builtin: Builtin,

@@ -1,23 +1,28 @@
 /**
- * The parts of XState's machines that a compiled machine reads. XState documents them, but leaves
- * some out of its types.
+ * Types for the parts of XState machines that the stepper reads. XState documents these parts, but
+ * omits some of them from its type declarations.
  */
 import type { EventObject } from 'xstate';
 
-/** A string, an object with a type and parameters, or a function. */
+/**
+ * A reference to an action or guard: a name, an object with `type` and `params`, or an inline
+ * function.
+ */
 export type Reference =
   | string
   | { readonly type: string; readonly params?: unknown }
   | ((...given: never[]) => unknown);
 
-/** A state of the chart. */
+/** A state node of a machine. */
 export interface ChartState {
   readonly id: string;
   readonly key: string;
   readonly type: 'atomic' | 'compound' | 'parallel' | 'final' | 'history';
   readonly parent?: ChartState;
   readonly states: Readonly<Record<string, ChartState>>;
-  /** Its place in the document, from which the order of entries and exits follows. */
+  /**
+   * The state's position in document order, which determines the order of entry and exit actions.
+   */
   readonly order: number;
   readonly entry: readonly Reference[];
   readonly exit: readonly Reference[];
@@ -27,14 +32,14 @@ export interface ChartState {
     readonly target: readonly ChartState[];
     readonly actions: readonly Reference[];
   };
-  /** By event descriptor, which may end in a wildcard. */
+  /** The state's transitions, keyed by event descriptor. A descriptor may end in a wildcard. */
   readonly transitions: ReadonlyMap<string, readonly Transition[]>;
   readonly always?: readonly Transition[];
 }
 
 export interface Transition {
   readonly source: ChartState;
-  /** Undefined if no state changes. */
+  /** The target states. Undefined for a targetless transition. */
   readonly target?: readonly ChartState[];
   readonly actions: readonly Reference[];
   readonly guard?: Reference;
@@ -52,7 +57,7 @@ export interface Chart {
   readonly options?: { readonly maxIterations?: number };
 }
 
-/** XState's snapshot of a machine. */
+/** An XState machine snapshot, including its internal fields. */
 export interface Snapshot {
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly output: unknown;
@@ -71,27 +76,30 @@ export interface Snapshot {
   readonly toJSON: unknown;
 }
 
-/** What a guard and an action are given. */
+/** The arguments that XState passes to guards and actions. */
 export interface Given {
   readonly context: object;
   readonly event: EventObject;
 }
 
-/** Whether `state` lies within `domain`. Everything lies within an undefined one. */
+/**
+ * Returns true if `state` is a proper descendant of `domain`. An undefined domain contains every
+ * state.
+ */
 export const isWithin = (state: ChartState, domain: ChartState | undefined): boolean => {
   if (domain === undefined) return true;
   for (let above = state.parent; above; above = above.parent) if (above === domain) return true;
   return false;
 };
 
-/** The states that `state` lies in, from the inside out. */
+/** Returns the ancestors of `state`, innermost first. */
 export const statesAround = (state: ChartState): ChartState[] => {
   const around: ChartState[] = [];
   for (let above = state.parent; above; above = above.parent) around.push(above);
   return around;
 };
 
-/** What is active in a snapshot. */
+/** The active states of a snapshot, with their state value and tags. */
 export interface Active {
   readonly states: readonly ChartState[];
   readonly value: unknown;
@@ -99,8 +107,8 @@ export interface Active {
 }
 
 /**
- * The snapshot that follows, with the fields in XState's order. They are listed one by one because
- * this is called several times a step: spreading them takes longer than the rest of it.
+ * Creates the next snapshot, with its fields in XState's order. The fields are listed explicitly
+ * because this function runs several times per step, and an object spread would dominate its cost.
  */
 export const snapshotAfter = (last: Snapshot, context: object, active: Active): Snapshot => ({
   status: last.status,

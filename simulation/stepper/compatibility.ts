@@ -1,12 +1,12 @@
 /**
- * Decides whether the stepper may run a machine. The stepper reads XState internals and reproduces
- * its semantics, and both change between minor versions.
+ * Decides whether the stepper may run a machine. The stepper reads XState's internals and
+ * reproduces its semantics, and both can change between minor versions.
  */
 import { StateMachine } from 'xstate';
-// XState exports no version constant. A JSON import works in Node.js and in bundlers alike.
+// XState exports no version constant. Importing its manifest works in both Node.js and bundlers.
 import manifest from 'xstate/package.json' with { type: 'json' };
 
-/** The minor version of XState that the tests compare the stepper with. */
+/** The minor version of XState against which the stepper is tested. */
 const TESTED_VERSION = '5.33';
 
 /** Returns the reason why the stepper must not run this machine, or undefined if it may. */

@@ -1,6 +1,6 @@
 /**
  * Compiled copies of the machines, for simulation, model checking and test generation. `compiled`
- * modifies its argument, and the originals must stay as they are: real nodes run them on XState's
+ * modifies its argument, and the originals must not change, because real nodes run them on XState's
  * own interpreter, possibly in the same process.
  */
 import type { AnyStateMachine } from 'xstate';
@@ -14,7 +14,10 @@ export const compileCopy = <Machine extends AnyStateMachine>(machine: Machine): 
 
 let cache: NodeMachines | undefined;
 
-/** Compiled copies of a node's machines. They are created on first use and shared by all nodes. */
+/**
+ * Returns compiled copies of a node's machines. The copies are created on first use and shared by
+ * all nodes.
+ */
 export const compiledNodeMachines = (): NodeMachines => {
   cache ??= Object.fromEntries(
     Object.entries(concerns).map(([name, machine]) => [name, compileCopy(machine)]),

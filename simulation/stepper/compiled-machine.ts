@@ -20,10 +20,13 @@ import { type Candidate, type Choice, CompiledChart, type Configuration } from '
 
 type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
 
-/** What XState's own step has to handle: ends, starts and failures. */
+/**
+ * Returns true if XState's own `transition` must handle the event: init, stop and actor error
+ * events, and any event for an actor that is not active.
+ */
 const isForXState = ({ status }: Snapshot, { type }: EventObject) =>
   status !== 'active' ||
-  // The first letter spares nearly all events three comparisons.
+  // Checking the first character avoids three string comparisons for almost all events.
   (type[0] === 'x' &&
     (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 
@@ -33,11 +36,11 @@ export interface MachineLike {
   readonly transition: unknown;
 }
 
-/** XState's own `transition` of each compiled machine. */
+/** The original `transition` function of each compiled machine. */
 const originals = new WeakMap<MachineLike, Transit>();
 let hasWarned = false;
 
-/** Whether the stepper, not XState's interpreter, runs this machine. */
+/** Returns true if the machine runs on the stepper instead of XState's interpreter. */
 export const isCompiled = (machine: MachineLike): boolean => originals.has(machine);
 
 /**
@@ -87,7 +90,7 @@ export const interpreted = <Machine extends MachineLike>(machine: Machine): Mach
   return transition ? Object.assign(machine, { transition }) : machine;
 };
 
-/** The features of a machine that a compiled one does not have. */
+/** Lists the features of a machine that the stepper does not support. */
 const uncoveredIn = ({ idMap }: Chart): string[] => {
   const states = [...idMap.values()];
   const has = (what: string, is: (state: ChartState) => boolean) => {
@@ -102,7 +105,7 @@ const uncoveredIn = ({ idMap }: Chart): string[] => {
   ];
 };
 
-/** XState reports each part of a step to inspectors in this way, and has it not in its types. */
+/** `_sendInspectionEvent` is internal XState API, which reports each microstep to inspectors. */
 interface Inspected {
   readonly _sendInspectionEvent: (event: object) => void;
 }
@@ -118,7 +121,10 @@ class Stepper {
     this.#iterationsMax = chart.options?.maxIterations ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Handles an event, and all that follows from it without another one. */
+  /**
+   * Runs a macrostep: processes an event, and then all resulting eventless transitions and raised
+   * events.
+   */
   step(snapshot: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
     const active = this.#chart.of(snapshot);
     const step: Moving = { scope, raised: [], event, snapshot, active };
@@ -135,7 +141,8 @@ class Stepper {
         chosen = answersIn(step);
       }
       take(chosen, step);
-      // Transitions that change nothing would be taken for ever.
+      // Skip eventless transitions after one that changed nothing; otherwise the loop would never
+      // end.
       isEventlessDue = step.snapshot !== last;
     }
   }
@@ -180,7 +187,7 @@ const take = (chosen: readonly Transition[], step: Moving): void => {
   });
 };
 
-/** The transitions that answer an event. */
+/** Selects the enabled transitions for an event. */
 const choose = (
   { inner, own }: Choice,
   given: Given,
@@ -204,14 +211,14 @@ const isOpen = ({ guard, transition }: Candidate, given: Given, snapshot: Snapsh
     const { guard: reference, source } = transition;
     const name = typeof reference === 'object' ? reference.type : reference;
     const quoted = typeof name === 'string' ? `'${name}' ` : '';
-    // The message is XState's, word for word.
+    // This error message must match XState's exactly.
     throw new Error(
       `Unable to evaluate guard ${quoted}in transition for event '${given.event.type}' in state node '${source.id}':\n${(error as Error).message}`,
     );
   }
 };
 
-/** XState's error for a machine that exceeds `maxIterations`. */
+/** Creates the same error that XState throws when a machine exceeds `maxIterations`. */
 const tooMany = (count: number) =>
   new Error(
     `Infinite loop detected: the machine has processed more than ${count} microsteps without reaching a stable state. This usually happens when there's a cycle of transitions (e.g., eventless transitions or raised events causing state A -> B -> C -> A).`,

@@ -1,6 +1,6 @@
 /**
- * A set of active states, and what is known of it for good: which transitions an event can cause,
- * and which states and actions each of them leads to. XState works this out at every step.
+ * A configuration is a set of active states. It caches the transitions that each event can trigger,
+ * and the target states and actions of each transition. XState recomputes these on every step.
  */
 import { type Action, actionOf } from './actions.ts';
 import {
@@ -17,24 +17,33 @@ import { type Guard, guardOf } from './guard.ts';
 export interface Candidate {
   readonly transition: Transition;
   readonly guard: Guard | undefined;
-  /** The list of this transition alone, which is what most events choose. */
+  /**
+   * A preallocated array that contains only this transition, because most events select a single
+   * transition.
+   */
   readonly alone: readonly Transition[];
 }
 
-/** What can answer an event in a state: first its regions, and if none does, the states around. */
+/**
+ * The candidate transitions for an event in a state. The state's regions are tried first; the state
+ * and its ancestors are tried only if no region handles the event.
+ */
 export interface Choice {
   readonly inner: readonly Choice[];
   readonly own: readonly Candidate[];
 }
 
-/** What taking some transitions together does. */
+/** The precomputed result of taking a set of transitions together. */
 export interface Move {
-  /** Of exits, transitions and entries, in their order. */
+  /** The exit, transition and entry actions, in execution order. */
   readonly actions: readonly Action[];
   readonly next: Configuration;
 }
 
-/** The move of some transitions, and the moves of these together with one of another region. */
+/**
+ * A trie node that caches the microstep for a sequence of transitions. Its children extend the
+ * sequence with a transition from another region.
+ */
 interface Moves {
   move: Move | undefined;
   readonly with: Map<Transition, Moves>;
@@ -42,7 +51,10 @@ interface Moves {
 
 const noMoves = (): Moves => ({ move: undefined, with: new Map() });
 
-/** Types of events are remembered up to this number: they may come from outside. */
+/**
+ * Maximum number of event types to cache. The cache is bounded because event types may come from
+ * external input.
+ */
 const TYPES_MAX = 1000;
 
 const isAtomic = ({ type }: ChartState) => type === 'atomic' || type === 'final';
@@ -52,7 +64,7 @@ export class Configuration {
   readonly states: readonly ChartState[];
   readonly value: unknown;
   readonly tags: ReadonlySet<string>;
-  /** For each innermost state, what can happen without an event. */
+  /** The candidate eventless transitions for each active atomic state. */
   readonly eventless: readonly (readonly Candidate[])[];
   readonly #chart: CompiledChart;
   readonly #choices = new Map<string, Choice | null>();
@@ -71,7 +83,7 @@ export class Configuration {
       .filter((candidates) => candidates.length > 0);
   }
 
-  /** What can answer events of a type; null if nothing can. */
+  /** Returns the candidate transitions for an event type, or null if there are none. */
   choiceFor(type: string): Choice | null {
     const known = this.#choices.get(type);
     if (known !== undefined) return known;
@@ -81,7 +93,7 @@ export class Configuration {
     return choice;
   }
 
-  /** What these transitions do that were chosen together. */
+  /** Returns the cached microstep for a set of selected transitions. */
   moveFor(chosen: readonly Transition[]): Move {
     let moves = this.#moves;
     for (const transition of chosen) {
@@ -94,7 +106,10 @@ export class Configuration {
     return moves.move;
   }
 
-  /** Of transitions that leave the same states, the inner one is taken, and else the first. */
+  /**
+   * Removes conflicting transitions. If two transitions exit the same state, the one with the
+   * deeper source wins, or otherwise the first.
+   */
   #withoutConflicts(chosen: readonly Transition[]): readonly Transition[] {
     let kept: Transition[] = [];
     for (const one of chosen) {
@@ -110,7 +125,8 @@ export class Configuration {
     const inner = this.#activeIn(state).flatMap((child) => this.#choiceIn(child, type) ?? []);
     const own = this.#chart.answering(state, type);
     const [only] = inner;
-    // Without regions, the candidates of all states are one list.
+    // Without parallel regions, the candidates of a state and its ancestors can be flattened into
+    // one list.
     if (only && inner.length === 1) return { inner: only.inner, own: [...only.own, ...own] };
     return inner.length + own.length > 0 ? { inner, own } : null;
   }
@@ -119,7 +135,7 @@ export class Configuration {
     return this.states.filter(({ parent }) => parent === state);
   }
 
-  /** The value as XState has it: a key, or an object with a key for each region. */
+  /** Computes XState's state value: a state key, or an object with one key per active child. */
   #valueOf(state: ChartState): unknown {
     const children = this.#activeIn(state);
     const [only] = children;
@@ -155,7 +171,10 @@ export class Configuration {
   }
 }
 
-/** The state within which everything is left and entered; undefined if the root is left too. */
+/**
+ * Returns the transition domain: the state that contains all exited and entered states. Returns
+ * undefined if the root is exited too.
+ */
 const domainOf = ({ source, target = [], reenter }: Transition): ChartState | undefined => {
   const isInner = target.every((one) => one === source || isWithin(one, source));
   if (!reenter && isInner) return source;
@@ -165,7 +184,9 @@ const domainOf = ({ source, target = [], reenter }: Transition): ChartState | un
   return [source, ...statesAround(source)].at(-1);
 };
 
-/** The states that transitions enter, and those whose initial transition is taken. */
+/**
+ * Computes the states that the transitions enter, and the subset whose initial transition is taken.
+ */
 const enteredBy = (transitions: readonly Transition[]) => {
   const entered = new Set<ChartState>();
   const byDefault = new Set<ChartState>();
@@ -186,7 +207,10 @@ const enteredBy = (transitions: readonly Transition[]) => {
     byDefault.add(state);
     enterWithin(state);
   };
-  /** Enters the states between `inner` and `outer`, and the other regions of parallel ones. */
+  /**
+   * Enters the ancestors of `inner` below `outer`, and the remaining regions of any parallel
+   * ancestors.
+   */
   const around = (inner: ChartState, outer: ChartState | undefined): void => {
     if (inner === outer) return;
     for (const state of statesAround(inner)) {
@@ -218,13 +242,16 @@ const enteredBy = (transitions: readonly Transition[]) => {
   return { entered, byDefault };
 };
 
-/** What all configurations of a machine share. */
+/** The compiled data that all configurations of a machine share. */
 export class CompiledChart {
   readonly root: ChartState;
   readonly #chart: Chart;
   readonly #known = new WeakMap<readonly ChartState[], Configuration>();
   readonly #byStates = new Map<string, Configuration>();
-  /** Most steps begin in the states of the one before. */
+  /**
+   * The most recently used configuration. Most steps start in the same configuration as the
+   * previous step.
+   */
   #last: Configuration | undefined;
 
   constructor(chart: Chart) {
@@ -240,7 +267,10 @@ export class CompiledChart {
     return this.#last;
   }
 
-  /** The order of the states matters: regions answer events in it. */
+  /**
+   * Returns the cached configuration for a list of states. The order matters, because regions
+   * handle events in that order.
+   */
   configurationOf(states: readonly ChartState[]): Configuration {
     const key = states.map(({ order }) => order).join(' ');
     const known = this.#byStates.get(key);
@@ -259,7 +289,10 @@ export class CompiledChart {
     }));
   }
 
-  /** The transitions of a state for events of a type: exact ones first, then the longest names. */
+  /**
+   * Returns a state's candidate transitions for an event type: exact matches first, then wildcard
+   * descriptors from longest to shortest.
+   */
   answering({ transitions }: ChartState, type: string): Candidate[] {
     const wild = [...transitions.keys()]
       .filter((name) => name !== type && isMatch(type, name))
@@ -272,7 +305,7 @@ export class CompiledChart {
   }
 }
 
-/** Whether a descriptor with a wildcard, `*` or `a.b.*`, stands for events of a type. */
+/** Returns true if a wildcard descriptor, such as `*` or `a.b.*`, matches an event type. */
 const isMatch = (type: string, descriptor: string): boolean => {
   if (descriptor === '*') return true;
   if (!descriptor.endsWith('.*')) return false;

@@ -1,7 +1,7 @@
 /**
- * What a machine asks for within `enqueueActions`. XState creates the functions of `enqueue` anew at
- * each call, and an action with functions of its own for each request. Here `enqueue` exists once,
- * and the frequent requests are plain objects.
+ * Collects the actions that an `enqueueActions` callback enqueues. XState creates the `enqueue`
+ * functions on every call, and an action with its own closures for every request. This module
+ * creates `enqueue` once and represents the frequent requests as plain objects.
  */
 import { cancel, raise, sendParent, sendTo, spawnChild, stopChild } from 'xstate';
 import type { Reference } from './chart.ts';
@@ -22,10 +22,10 @@ export class Emission {
 
 type Wanted = Reference | Assignment | Emission;
 
-/** The requests of the call that runs now. */
+/** The actions enqueued by the callback that is currently running. */
 let wanted: Wanted[] = [];
 
-/** Requests by XState's own means. */
+/** The less frequent actions, which use XState's own action creators. */
 const others = { cancel, raise, sendParent, sendTo, spawnChild, stopChild };
 
 const enqueue = Object.assign(
@@ -50,7 +50,7 @@ const enqueue = Object.assign(
   },
 );
 
-/** Lets a machine say what it wants. `ask` is called with `enqueue`, once. */
+/** Calls `collect` once with `enqueue`, and returns the actions that it enqueued. */
 export const requestsOf = (ask: (enqueuing: typeof enqueue) => void): readonly Wanted[] => {
   const outer = wanted;
   const own: Wanted[] = [];

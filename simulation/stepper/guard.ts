@@ -1,12 +1,12 @@
-/** Turns guards into functions: by name, with parameters, and composed of others. */
+/** Compiles named, parameterised and higher-order guards into functions. */
 import { and, not, or } from 'xstate';
 import type { Chart, Given, Reference, Snapshot } from './chart.ts';
 
-/** Whether a transition may be taken. */
+/** A compiled guard. Returns true if the transition is enabled. */
 export type Guard = (given: Given, snapshot: Snapshot) => boolean;
 
 type Check = (snapshot: Snapshot, given: Given, guard: unknown) => boolean;
-/** A guard of XState's that is composed of others, or looks at the whole snapshot. */
+/** A built-in XState guard that combines other guards or inspects the whole snapshot. */
 interface Composed {
   readonly check: Check;
   readonly guards: readonly Reference[];
@@ -24,14 +24,17 @@ const composedGuard = (chart: Chart, composed: Composed): Guard => {
   return (given, snapshot) => check(snapshot, given, composed);
 };
 
-/** The function of a guard. It throws when it is called and its name has no implementation. */
+/**
+ * Compiles a guard. If a named guard has no implementation, the compiled function throws when it is
+ * called.
+ */
 export const guardOf = (chart: Chart, guard: Reference): Guard => {
   const isInline = typeof guard === 'function';
   const name = isInline ? '' : typeof guard === 'string' ? guard : guard.type;
   const found = isInline ? guard : chart.implementations.guards[name];
   if (!found) {
     return () => {
-      // The message is XState's, including its stray punctuation.
+      // This error message must match XState's exactly, including the stray punctuation.
       throw new Error(`Guard '${name}' is not implemented.'.`);
     };
   }
