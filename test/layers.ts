@@ -29,5 +29,8 @@ export const LAYERS: Record<string, Layer> = {
   integrations: { imports: [...core, 'runtime', 'simulation'] },
   visualizer: { imports: [...core, 'runtime', 'simulation', 'integrations', 'districts'] },
   cli: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer'] },
-  tools: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'cli'] },
+  tools: {
+    imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'cli'],
+    ports: ['index.ts'],
+  },
 };

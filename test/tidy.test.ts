@@ -61,7 +61,8 @@ const all = [...sources, ...tests];
 const within = (...names: string[]) => sources.filter(({ folder }) => names.includes(folder));
 
 /** Whether a file is the package entry point of an integration, such as `greenwave/sumo`. */
-const isEntryPoint = (path: string): boolean => /^integrations\/[^/]+\/index\.ts$/.test(path);
+const isEntryPoint = (path: string): boolean =>
+  /^(integrations\/[^/]+|simulation\/stepper)\/index\.ts$/.test(path);
 
 const imports = sources.flatMap((source) =>
   importsOf(source).map((one) => ({ ...one, folder: source.folder })),
@@ -232,7 +233,9 @@ describe('pure code', () => {
   test('in actors and simulation reads the time only from the clock that it is given', () => {
     const found = within('actors', 'simulation').filter(
       ({ code, path }) =>
-        /\b(Math\.random|console\.|process\.)/.test(code) ||
+        /\b(Math\.random|process\.)/.test(code) ||
+        // `compiled` warns about an untested version of XState.
+        (path !== 'simulation/stepper/compiled-machine.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&
           /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),
     );

@@ -195,10 +195,15 @@ test('the node of the example project runs its stages on the custom lamp driver'
   expect(lit).toEqual([]);
 });
 
-test("the README's example steps the election machine", async () => {
+test("the README's example prints one leader and two followers", async () => {
   const readme = start('readme', project);
   expect(await readme.ended, readme.said()).toBe(0);
-  expect(readme.said()).toMatch(/^\{ follower: 'voting' \}\n[\s\S]*storage.write/);
+  expect(
+    readme
+      .said()
+      .match(/leader|follower/g)
+      ?.sort(),
+  ).toEqual(['follower', 'follower', 'leader']);
 });
 
 /** The programs of the example project that must run beside an example of docs/library.md. */

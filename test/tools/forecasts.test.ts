@@ -1,6 +1,8 @@
 /**
  * Forecasts of signals are compared with what the lamps then do. Unless something new happens, every
  * change comes within the bounds that were stated before it.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { CONTROLS, type Control } from '../../protocol/district/district.ts';

@@ -1,4 +1,8 @@
-/** Tests the preemption bound of `docs/traffic-control.md` against a simulation of the shipped district. */
+/**
+ * Tests the preemption bound of `docs/traffic-control.md` against a simulation of the shipped district.
+ *
+ * @module-tag long
+ */
 import { expect, test } from 'vitest';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { preemptionBoundMs } from '../../tools/bench/preemption/bound.ts';

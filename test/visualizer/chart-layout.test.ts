@@ -1,4 +1,8 @@
-/** Charts as graphs, and their layout by the engine that the page loads. */
+/**
+ * Charts as graphs, and their layout by the engine that the page loads.
+ *
+ * @module-tag long
+ */
 import Engine from 'elkjs/lib/elk.bundled.js';
 import type { ElkNode } from 'elkjs/lib/elk-api.js';
 import { describe, expect, test } from 'vitest';

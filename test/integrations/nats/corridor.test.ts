@@ -1,4 +1,8 @@
-/** Green waves over the borders of districts, with real nodes and lamp drivers in virtual time. */
+/**
+ * Green waves over the borders of districts, with real nodes and lamp drivers in virtual time.
+ *
+ * @module-tag long
+ */
 import { expect, test } from 'vitest';
 import { measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
 import { PLACES, SimulatedStreet } from './simulated-corridor.ts';

@@ -41,7 +41,7 @@ test.each(Object.entries(suites))('those of the %s are complete and up to date',
   const source = sourceOf(made, {
     machine: name,
     exported: `${name}Machine`,
-    from: `../../../rsmp/session/${name}.ts`,
+    from: `../../../integrations/rsmp/session/${name}.ts`,
     library: '../../../simulation/test-generator/table.ts',
     by: 'UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts',
   });

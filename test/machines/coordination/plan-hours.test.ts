@@ -1,6 +1,8 @@
 /**
  * Random sets of plans with hours, over a day: the leader adopts a plan when the hours demand
  * another than the one in force, and never otherwise.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';

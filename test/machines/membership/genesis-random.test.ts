@@ -1,6 +1,8 @@
 /**
  * Runs the founding of a group in thousands of random orders, with lost and repeated messages,
  * crashes and arbitrary clocks. Two groups are never founded, and one always is in the end.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { genesisMachine } from '../../../machines/membership/genesis.ts';

@@ -1,6 +1,8 @@
 /**
  * Rights of way in thousands of random worlds: in true time no two conflicting groups are ever lit
  * together, whatever clocks, leaders, holders and messages do within their bounds.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import * as state from '../../../machines/replicated-state/apply-command.ts';

@@ -2,6 +2,8 @@
  * The timetable of an intersection's own program: lamps follow it to the second, whatever its greens
  * look like, and find back to it after calls. The real driver rejects nothing, and the judge finds
  * nothing unsafe.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs } from '../../../machines/intersection-model/stage-sequence.ts';

@@ -1,6 +1,8 @@
 /**
  * The signal controller under a plan: it comes into step with the cluster's time, within the bounds
  * of its greens, and stays there. (Force-offs and offsets as in NTCIP 1202.)
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';

@@ -2,6 +2,8 @@
  * Random preemptions: any intersection, calls for any of its groups at any moment, and late timers.
  * The driver rejects nothing, the safety judge finds nothing unsafe, called groups get green within
  * the time that safety needs, and afterwards every stage has its turn again.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs, minGreenMs } from '../../../machines/intersection-model/stage-sequence.ts';

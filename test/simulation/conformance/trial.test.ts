@@ -2,6 +2,8 @@
  * Tests the conformance run on a virtual clock. Our own node meets every requirement. If a node's
  * messages are altered on their way out, the run reports the requirement that each alteration
  * breaks.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import type { RequirementId } from '../../../simulation/conformance/requirements.ts';

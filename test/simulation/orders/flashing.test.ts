@@ -1,6 +1,8 @@
 /**
  * Flashing and dark lamps by order, in whole cities: while leaders die, nodes are cut off, the power
  * fails and fire engines call.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';

@@ -2,6 +2,8 @@
  * Whoever holds a node's key can send in any name. These tests show with whole nodes what
  * docs/security.md states. While false messages are sent, the log may break and there may be no
  * leader. The lamps stay safe, and no node fails. Once the messages stop, the nodes converge again.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';

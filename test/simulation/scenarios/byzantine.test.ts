@@ -2,6 +2,8 @@
  * A node with a valid key that sends false messages under its own name: about terms, log indices,
  * the leader and snapshots. docs/security.md states what bounds each of them, and whole nodes prove
  * it here. Conflicting greens are never lit, and once the messages stop, the cluster converges.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { TERM_STEP_MAX } from '../../../actors/wire/counter-bound.ts';

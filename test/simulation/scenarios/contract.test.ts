@@ -1,6 +1,8 @@
 /**
  * Changes of the contract in a running city. Nodes never reject each other because of a change,
  * even when some crash or are away.
+ *
+ * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
 import { concerns } from '../../../machines/node.ts';

@@ -1,6 +1,8 @@
 /**
  * A city whose nodes have keys starts, elects leaders and commits like one without keys. Replayed
  * messages change nothing.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';

@@ -1,6 +1,6 @@
 /**
- * About five intersection-hours of heavy faults, covering every size of shared intersection and every kind
- * of fault. `npm run test:seeds` runs fifty hours of the same scenarios.
+ * About five intersection-hours of heavy faults, covering every size of shared intersection and
+ * every kind of fault. `npm run test:seeds` runs fifty hours of the same scenarios.
  *
  * @module-tag long
  */

@@ -1,6 +1,8 @@
 /**
  * Shared intersections in whole cities, while leaders die, groups separate and nodes change their
  * group.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';

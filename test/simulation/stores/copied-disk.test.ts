@@ -1,6 +1,8 @@
 /**
  * A host runs a copy of another host's disk: two nodes with one id and one store. Exactly one goes
  * on: the one that is there, whatever the network does.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';

@@ -1,6 +1,8 @@
 /**
  * Stores are put back from an old backup, and a node still has what is lost with them. Both sides say
  * so, and the city goes on.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';

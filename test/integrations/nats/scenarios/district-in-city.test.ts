@@ -1,6 +1,8 @@
 /**
  * Districts with gateways to their city: the centre has every event once, gaps are named, and lamps
  * show the same as without.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { simulateDistrictInCity } from '../../../../integrations/nats/scenarios/district-in-city.ts';
