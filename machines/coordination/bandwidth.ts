@@ -1,54 +1,60 @@
 /**
- * Finds the widest two-way green band along one street: when each intersection's cycle must begin
- * so that a platoon that starts at one end meets green all the way, in both directions. Pure helper
+ * Maximises the two-way green band along one street. Computes when each intersection's cycle must
+ * start so that a platoon from either end arrives on green at every intersection. Pure helper
  * functions for `offsets.ts`.
  *
- * Source: Morgan, Little, "Synchronizing traffic signals for maximal bandwidth", Operations
- * Research 12 (1964); objective and ratio of the two bands as in Little, Kelson, Gartner,
- * "MAXBAND", Transportation Research Record 795 (1981). Cycle, splits and the order of stages are
- * given here, so no integer program is needed: once it is known when the two bands pass the first
- * stop, each stop limits only the *sum* of their widths, by how far the middles of its two greens
- * are from where the bands want them. One search along a cycle is therefore enough, however many
- * stops there are. A test compares the result with a search that tries all offsets.
+ * Sources: Morgan, Little, "Synchronizing traffic signals for maximal bandwidth", Operations
+ * Research 12 (1964). The objective and the ratio of the two bands follow Little, Kelson, Gartner,
+ * "MAXBAND", Transportation Research Record 795 (1981).
+ *
+ * The cycle, the splits and the stage order are fixed here, so no integer programming is needed.
+ * Once the times at which the two bands pass the first intersection are fixed, each intersection
+ * constrains only the *sum* of the bandwidths. That constraint depends on how far the midpoints of
+ * its two greens are from their ideal times. A single search over one cycle is therefore sufficient
+ * for any number of intersections. A test compares the result with an exhaustive search over all
+ * offsets.
  */
 
-/** A green in the cycle of its intersection. In seconds. */
+/** A green interval, in seconds from the start of its intersection's cycle. */
 export interface GreenWindow {
   readonly fromS: number;
   readonly lengthS: number;
 }
 
-/** An intersection on the street. Travel times count from the first stop. In seconds. */
+/**
+ * An intersection on the street. Travel times are in seconds, relative to the first intersection.
+ */
 export interface Stop {
   readonly out: GreenWindow;
   readonly outS: number;
-  /** Absent on a one-way street. */
+  /** The inbound green. Undefined on a one-way street. */
   readonly back?: GreenWindow;
-  /** The travel time from here to the first stop. */
+  /** The inbound travel time from this intersection to the first intersection. */
   readonly backS?: number;
 }
 
 export interface Band {
-  /** When the cycle of each stop begins, within the cycle of the street. In seconds. */
+  /** The start of each intersection's cycle within the common cycle, in seconds. */
   readonly offsetsS: readonly number[];
-  /** Widths of the two bands. In seconds. */
+  /** The outbound and inbound bandwidths, in seconds. */
   readonly outS: number;
   readonly backS: number;
 }
 
-/**
- * The step of the search for the instant at which the way back passes the first stop. In seconds.
- */
+/** Step size of the search for the time at which the inbound band passes the first intersection. */
 const GRAIN_S = 0.1;
 /**
- * What a single band is worth compared with two bands of the same total width: traffic goes both
- * ways.
+ * Discount applied to a one-way band when it is compared with two bands of the same total width,
+ * because traffic flows in both directions.
  */
 const ONE_WAY_WORTH = 0.96;
-/** A green that is shorter than the cycle by less than this is always on. In seconds. */
+/** A green that is within this tolerance of the cycle length counts as permanently green. */
 const ALWAYS_S = 1e-6;
 
-/** The best offsets. `ratio` is the worth of a second of the way back in seconds of the way out. */
+/**
+ * Returns the offsets that maximise the bandwidth. `ratio` is the weight of inbound bandwidth
+ * relative to outbound bandwidth.
+ */
 export const widestBand = (stops: readonly Stop[], cycleS: number, ratio = 1): Band => {
   const limits = limitsOf(stops);
   if (!hasBack(stops)) return bandAt(stops, cycleS, { ...limits, back: 0, passS: null });
@@ -56,11 +62,11 @@ export const widestBand = (stops: readonly Stop[], cycleS: number, ratio = 1): B
   const weights = { out: 1 / scale, back: ratio / scale };
   const alone =
     weights.out * limits.out >= weights.back * limits.back
-      ? { out: limits.out, back: 0, worth: weights.out * limits.out }
-      : { out: 0, back: limits.back, worth: weights.back * limits.back };
+      ? { out: limits.out, back: 0, score: weights.out * limits.out }
+      : { out: 0, back: limits.back, score: weights.back * limits.back };
   const { sumS, passS } = widestPass(stops, cycleS);
   const both = sumS > 0 ? divideBand(sumS, limits, weights) : null;
-  if (!both || both.worth < ONE_WAY_WORTH * alone.worth) {
+  if (!both || both.score < ONE_WAY_WORTH * alone.score) {
     return bandAt(stops, cycleS, { ...alone, passS: null });
   }
   return bandAt(stops, cycleS, { ...both, passS });
@@ -70,7 +76,9 @@ type TwoWay = Stop & { readonly back: GreenWindow; readonly backS: number };
 const hasBack = (stops: readonly Stop[]): stops is readonly TwoWay[] =>
   stops.every(({ back, backS }) => back !== undefined && backS !== undefined);
 
-/** No band is wider than the shortest green on its way. */
+/**
+ * Returns the maximum bandwidth in each direction, which is the shortest green in that direction.
+ */
 const limitsOf = (stops: readonly Stop[]) => ({
   out: Math.min(...stops.map(({ out }) => out.lengthS)),
   back: Math.min(...stops.map(({ back }) => back?.lengthS ?? 0)),
@@ -78,30 +86,33 @@ const limitsOf = (stops: readonly Stop[]) => ({
 
 const middle = ({ fromS, lengthS }: GreenWindow) => fromS + lengthS / 2;
 
-/** The offset at which the middle of the band meets the middle of the green. */
+/** Returns the offset that centres the outbound band in the outbound green. */
 const outMiddle = ({ out, outS }: Stop) => outS - middle(out);
 const backMiddle = ({ back, backS }: TwoWay, passS: number) => passS - backS - middle(back);
 
-/** The shorter way around the cycle from `a` to `b`. */
+/** Returns the shortest signed distance from `a` to `b`, modulo the cycle length. */
 const turn = (a: number, b: number, cycleS: number): number => {
   const forwards = (((b - a) % cycleS) + cycleS) % cycleS;
   return forwards > cycleS / 2 ? forwards - cycleS : forwards;
 };
 
-/** When the way back should pass the first stop, and how wide both bands can then be together. */
+/**
+ * Finds the best time for the inbound band to pass the first intersection, and the resulting sum of
+ * both bandwidths.
+ */
 const widestPass = (stops: readonly TwoWay[], cycleS: number) => {
-  // A stop that is always green limits nothing.
+  // An intersection that is permanently green in either direction does not constrain the sum.
   const rooms = stops
     .filter(({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_S)
     .map((stop) => ({
       lengthS: stop.out.lengthS + stop.back.lengthS,
-      turnS: turn(outMiddle(stop), backMiddle(stop, 0), cycleS),
+      mismatchS: turn(outMiddle(stop), backMiddle(stop, 0), cycleS),
     }));
   let best = { sumS: Number.NEGATIVE_INFINITY, passS: 0 };
   for (let passS = 0; passS < cycleS; passS += GRAIN_S) {
     let sumS = Number.POSITIVE_INFINITY;
-    for (const { lengthS, turnS } of rooms) {
-      const onS = (turnS + passS + cycleS / 2) % cycleS;
+    for (const { lengthS, mismatchS } of rooms) {
+      const onS = (mismatchS + passS + cycleS / 2) % cycleS;
       sumS = Math.min(sumS, lengthS - 2 * Math.abs((onS < 0 ? onS + cycleS : onS) - cycleS / 2));
     }
     if (sumS > best.sumS + 1e-9) best = { sumS, passS };
@@ -115,8 +126,8 @@ interface Widths {
 }
 
 /**
- * Divides the total width between the two bands. Beside the more important band, the other is at
- * least as wide as its weight demands.
+ * Divides the total bandwidth between the two directions. The lower-weighted band receives at least
+ * its weighted share, if its greens allow it.
  */
 const divideBand = (sum: number, limits: Widths, weights: Widths) => {
   const isOutFirst = weights.out >= weights.back;
@@ -125,13 +136,13 @@ const divideBand = (sum: number, limits: Widths, weights: Widths) => {
   const fair = Math.min(first, sum / (1 + ratio));
   const less = Math.min(second, sum - fair);
   const more = Math.min(first, sum - less);
-  const worth = more + ratio * less;
-  return isOutFirst ? { out: more, back: less, worth } : { out: less, back: more, worth };
+  const score = more + ratio * less;
+  return isOutFirst ? { out: more, back: less, score } : { out: less, back: more, score };
 };
 
 /**
- * Offsets between the ideals of the two bands, nearer to that of the band with less room in its
- * green.
+ * Computes the offsets for the given bandwidths. Each offset lies between the ideal offsets of the
+ * two bands, closer to that of the band with less slack in its green.
  */
 const bandAt = (
   stops: readonly Stop[],

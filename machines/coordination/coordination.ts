@@ -1,21 +1,26 @@
 /**
- * Proposes the plan of the district, on the leader: when an intersection comes or is taken out, when
- * a filed plan's hours begin or end, when the measured traffic makes another plan clearly better,
- * and after an election if the leader's district file has another (`plan-selection.ts`).
+ * Proposes the district's signal plan while this node is the leader (`plan-selection.ts` selects
+ * the plan). A plan is proposed when an intersection is added or removed, when the hours of a
+ * configured plan start or end, when measured traffic makes another plan clearly better, and after
+ * an election if the new leader's district file specifies a different plan.
  *
- * Plans change seldom, because each change takes the lamps out of step for a cycle or two. A plan
- * that is in force already is not proposed again. An intersection that is away for some minutes
- * changes nobody else's plan (`short-absence.ts`). A plan from measured traffic must save a tenth of
- * the expected delay, and the last one must have been in force for five minutes. A plan that the
- * district shares with others (a corridor) has to be renewed: half an hour after the last renewal
- * the leader chooses again, because whoever adopted it may be gone.
+ * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
+ * - The active plan is never proposed again.
+ * - An intersection that is absent for a few minutes does not change the plan of the others
+ *   (`short-absence.ts`).
+ * - A plan computed from measured traffic must reduce the expected delay by 10 %, and the previous
+ *   plan must have been active for five minutes.
  *
- * No safety rests on a plan. Splits below a minimum are rejected both where a plan is proposed and
- * where it is applied. Whatever plan is adopted, and whenever, stages pass through their minimum
+ * A corridor plan, which is shared with other districts, must be renewed. Half an hour after the
+ * last renewal, the leader selects a new plan, because the client that adopted the corridor plan
+ * may have failed.
+ *
+ * Safety does not depend on the plan. Splits below their minimum are rejected both when a plan is
+ * proposed and when it is applied. Under any plan and any plan change, stages keep their minimum
  * greens, ambers and clearances (`intersection-model/stage-sequence.ts`), and the lamp driver
- * checks its own. A plan outlives its leader: without a leader, all nodes go on by the plan that
- * was committed last. The time of day comes from a wall clock, because hours in the district file
- * mean that one; it decides only which plan is proposed.
+ * validates independently. A plan survives its leader: without a leader, all nodes continue with
+ * the last committed plan. The time of day comes from the wall clock, because the hours in the
+ * district file refer to it. The wall clock affects only which plan is proposed.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
@@ -45,9 +50,9 @@ export interface CoordinationInput {
 }
 
 export interface Context extends CoordinationInput, PlanningState {
-  /** The plans of the district file, with their own hours. */
+  /** The plans as configured in the district file, before a timetable overrides their hours. */
   readonly inFile: readonly FiledPlan[];
-  /** How many reviews there were since the plan in force was adopted, at most `REVIEWS_MAX`. */
+  /** Number of reviews since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`. */
   readonly reviews: number;
 }
 
@@ -64,15 +69,15 @@ export type Events =
     >
   | HeardAs<'arrivals.tell'>;
 
-/** How often the leader reviews whether another plan would be better. In milliseconds. */
+/** Interval at which the leader checks whether another plan would be better. */
 const REVIEW_MS = 60_000;
 const MINUTES_OF_DAY = 1440;
-/** A plan stays in force for at least this many reviews. */
+/** Minimum number of reviews before measured traffic may replace the active plan. */
 const REVIEWS_MIN = 5;
-/** A plan of a corridor ends after this many reviews, unless it is renewed. */
+/** A corridor plan expires after this many reviews unless it is renewed. */
 const REVIEWS_MAX = 30;
 
-/** The request to adopt `plan`; none if that would change nothing. */
+/** Returns a request to adopt `plan`, or undefined if the plan is empty or already active. */
 const requestFor = (plan: Plan | null, { state, count: ticket }: PlanningState) => {
   if (!plan || plan.intersections.length === 0 || isSame(state.plan, plan)) return undefined;
   const command = { kind: 'plan.adopt' as const, plan };
@@ -88,6 +93,16 @@ const timeOf = ({
   days: today && yesterday && { today, yesterday },
 });
 
+/**
+ * Selects the district's signal plan while this node is the leader, and proposes it with a
+ * `replica.request` event. Reviews the plan once a minute against the time of day and the measured
+ * traffic. The input `filed` lists the plans of the district file.
+ *
+ * @example
+ * ```ts
+ * const [start] = initialTransition(coordinationMachine, { id: 'n1', timing, filed: [] });
+ * ```
+ */
 export const coordinationMachine = setup({
   types: {} as { input: CoordinationInput; context: Context; events: Events; emitted: Emitted },
   delays: { gather: ({ context }) => context.timing.retryMs, review: REVIEW_MS },
@@ -100,7 +115,10 @@ export const coordinationMachine = setup({
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'term.open' && event.term === context.term;
     },
-    /** The intersections have changed, and the plan in force does not cover them. */
+    /**
+     * True if the committed command adds or removes a member and the active plan no longer covers
+     * the district.
+     */
     leavesUnplanned: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
       const { kind } = event.command;
@@ -109,7 +127,10 @@ export const coordinationMachine = setup({
       return !covers(state.plan, state);
     },
     isUnplanned: ({ context: { state } }) => !covers(state.plan, state),
-    /** The proposal is in the log, and stays there as long as this node leads. */
+    /**
+     * True if the latest proposal was appended to the log, where it remains while this node is the
+     * leader.
+     */
     isAccepted: ({ context, event }) => {
       assertEvent(event, 'replica.answered');
       return (
@@ -122,7 +143,7 @@ export const coordinationMachine = setup({
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt';
     },
-    /** An operator leaves the choice to the leader again. */
+    /** True if an operator has released the plan, which returns plan selection to the leader. */
     releasesPlan: ({ event }) => {
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt' && isReleased(event.command.plan);
@@ -152,7 +173,10 @@ export const coordinationMachine = setup({
       assertEvent(event, 'clock.told');
       return timeOf(event);
     }),
-    /** Only nodes that serve an intersection may report its traffic. */
+    /**
+     * Records an intersection's flows. Ignores reports from nodes that do not serve that
+     * intersection.
+     */
     noteFlows: assign(({ context, event }) => {
       assertEvent(event, ['arrivals.tell', 'arrivals.counted']);
       const { intersection, flows, at: atMs } = event;
@@ -174,7 +198,8 @@ export const coordinationMachine = setup({
       const absences = reviewAbsences(context.absences);
       const reviews = Math.min(REVIEWS_MAX, context.reviews + 1);
       enqueue.assign({ absences, reviews });
-      // The time of day was asked at the last review. No plan is adopted for less than a minute.
+      // The time of day was read at the previous review, one minute ago. Advancing it avoids
+      // adopting a plan for less than a minute.
       const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_OF_DAY;
       const choice = { ...context, absences, minute, count: context.count + 1 };
       const isTakenOut = absences.length < context.absences.length;
@@ -214,8 +239,8 @@ export const coordinationMachine = setup({
   states: {
     following: {},
     /**
-     * Elected, but not yet planning: that needs a committed entry of the leader's own term (Raft
-     * 5.4.2).
+     * This node is the leader, but does not plan until an entry of its own term is committed (Raft,
+     * section 5.4.2).
      */
     elected: {
       entry: 'askTimeOfDay',
@@ -229,7 +254,7 @@ export const coordinationMachine = setup({
     },
     planning: {
       entry: 'proposePlan',
-      // A proposal that was not accepted is repeated.
+      // Retries the proposal if it has not been accepted.
       after: { gather: [{ guard: 'isUnplanned', target: 'gathering' }, { target: 'planned' }] },
       on: {
         'clock.told': { actions: 'noteTimeOfDay' },
@@ -241,7 +266,9 @@ export const coordinationMachine = setup({
         ],
       },
     },
-    /** However long the disks take, the same plan is not proposed again. */
+    /**
+     * Waits for the proposal to commit. The plan is not proposed again, however slow the disks are.
+     */
     proposed: {
       on: {
         'clock.told': { actions: 'noteTimeOfDay' },
@@ -253,7 +280,7 @@ export const coordinationMachine = setup({
         ],
       },
     },
-    /** All intersections have a plan, which is reviewed once a minute. */
+    /** The active plan covers all intersections, and the leader reviews it once a minute. */
     planned: {
       entry: 'askTimeOfDay',
       after: { review: { target: 'planned', reenter: true, actions: 'reviewPlan' } },
@@ -271,7 +298,10 @@ export const coordinationMachine = setup({
         ],
       },
     },
-    /** Nodes often join and leave several at a time; waiting gives all of them one plan. */
+    /**
+     * Delays planning briefly, so that several nodes that join or leave together cause only one
+     * plan change.
+     */
     gathering: { after: { gather: 'planning' } },
   },
 });

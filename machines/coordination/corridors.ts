@@ -1,22 +1,30 @@
 /**
- * Finds the corridors of a district: streets along which traffic goes straight on from intersection
- * to intersection. Pure helper functions for `plan-builder.ts`.
+ * Finds the corridors of a district: streets on which traffic continues straight from one
+ * intersection to the next. Pure helper functions for `plan-builder.ts`.
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 
 export interface Corridor {
   readonly stops: readonly string[];
   readonly out: readonly Link[];
-  /** The links of the opposite direction, in the order of `out`; empty on a one-way street. */
+  /**
+   * The inbound links, in the same order as the outbound links in `out`. Empty on a one-way street.
+   */
   readonly back: readonly Link[];
 }
 
-/** A street that bends by more than 60 degrees ends there. A cosine. */
+/** Cosine of the sharpest bend that a corridor may contain (60 degrees). */
 const STRAIGHT_MIN = 0.5;
-/** A band through more stops would be too narrow; the next piece begins where this one ends. */
+/**
+ * Maximum number of intersections in a corridor. A longer street is split into consecutive
+ * corridors, because its green band would be too narrow.
+ */
 const STOPS_MAX = 12;
 
-/** All corridors, each once, those with more lanes first. Each has at least two stops. */
+/**
+ * Returns all corridors without duplicates, sorted by descending number of lanes. Each corridor has
+ * at least two intersections.
+ */
 export const corridorsOf = (
   intersections: readonly Intersection[],
   links: readonly Link[],
@@ -29,7 +37,7 @@ export const corridorsOf = (
   const between = new Map(known.map((link) => [`${link.from} ${link.to}`, link]));
   const returns = ({ from, to }: Link) => between.get(`${to} ${from}`);
   const corridors: Corridor[] = [];
-  // Streets with a beginning come first, then the circular ones.
+  // Start with links that have no predecessor. The links that remain after that form loops.
   for (const start of [...known.filter((link) => !followed.has(link)), ...known]) {
     for (const out of piecesOf(chainFrom(start, next, taken), returns)) {
       const back = out.flatMap((link) => returns(link) ?? []);
@@ -44,7 +52,10 @@ export const corridorsOf = (
   return corridors.sort((a, b) => lanes(b) - lanes(a));
 };
 
-/** Sorted, so that the order of nodes does not matter. Of parallel links the shortest is kept. */
+/**
+ * Removes self-loops and keeps only the shortest of parallel links. The result is sorted, so it
+ * does not depend on the order of the nodes.
+ */
 const firstOfEach = (links: readonly Link[]): Link[] => {
   const key = ({ from, to }: Link) => `${from} ${to}`;
   const sorted = [...links].sort((a, b) =>
@@ -57,7 +68,10 @@ const firstOfEach = (links: readonly Link[]): Link[] => {
 
 type Places = ReadonlyMap<string, readonly [number, number]>;
 
-/** The link that continues each link straight on, where each is the other's best choice. */
+/**
+ * Maps each link to the link that continues it straight ahead. The straightest pairs are matched
+ * first, and each link has at most one predecessor.
+ */
 const nextOf = (links: readonly Link[], places: Places): Map<Link, Link> => {
   const leaving = new Map<string, Link[]>();
   for (const link of links) leaving.set(link.from, [...(leaving.get(link.from) ?? []), link]);
@@ -81,7 +95,10 @@ const nextOf = (links: readonly Link[], places: Places): Map<Link, Link> => {
 const feeds = ({ toGroups }: Link, { fromGroups }: Link): boolean =>
   !toGroups || !fromGroups || toGroups.some((group) => fromGroups.includes(group));
 
-/** The cosine of the bend. Where positions are unknown, a street counts as straight. */
+/**
+ * Returns the cosine of the angle between two links. Links with unknown positions count as
+ * straight.
+ */
 const straightness = (before: Link, after: Link, places: Places): number => {
   const [a, b, c] = [before.from, before.to, after.to].map((id) => places.get(id) ?? [0, 0]);
   const [x, y] = [(b?.[0] ?? 0) - (a?.[0] ?? 0), (b?.[1] ?? 0) - (a?.[1] ?? 0)];
@@ -91,8 +108,8 @@ const straightness = (before: Link, after: Link, places: Places): number => {
 };
 
 /**
- * Follows the street from `start`, until a link was used before or an intersection would come
- * twice.
+ * Follows consecutive links from `start` until it reaches a link that is already used or an
+ * intersection that it has already visited.
  */
 const chainFrom = (start: Link, next: ReadonlyMap<Link, Link>, taken: Set<Link>): Link[] => {
   const chain: Link[] = [];
@@ -106,7 +123,10 @@ const chainFrom = (start: Link, next: ReadonlyMap<Link, Link>, taken: Set<Link>)
   return chain;
 };
 
-/** Cuts a street where it changes between one-way and two-way, and where it becomes too long. */
+/**
+ * Splits a chain of links where it changes between one-way and two-way, and where it exceeds
+ * `STOPS_MAX` intersections.
+ */
 const piecesOf = (chain: readonly Link[], returns: (link: Link) => Link | undefined): Link[][] => {
   const pieces: Link[][] = [];
   for (const [k, link] of chain.entries()) {

@@ -1,13 +1,15 @@
 /**
- * Computes the cycle and the splits of one intersection from measured flows. Pure helper functions
- * for `plan-builder.ts`.
+ * Computes the cycle length and the splits of one intersection from measured flows. Pure helper
+ * functions for `plan-builder.ts`.
  *
- * Source: Webster, "Traffic signal settings", Road Research Technical Paper 39 (1958): the cycle of
- * least delay is (1.5 L + 5) / (1 − Y) seconds, where L is the time that a cycle loses in changes
- * and Y is the sum of the critical flow ratios; greens are in proportion to those ratios, so that
- * all have the same degree of saturation. A lane group that is green in several stages is critical
- * in none of them alone. So greens are searched that serve all groups, by what a second of each
- * stage is worth to each of them.
+ * Source: Webster, "Traffic signal settings", Road Research Technical Paper 39 (1958). The
+ * minimum-delay cycle is (1.5 L + 5) / (1 − Y) seconds, where L is the lost time per cycle and Y is
+ * the sum of the critical flow ratios. Greens are proportional to those ratios, so that all
+ * critical lane groups have the same degree of saturation.
+ *
+ * A lane group that is green in several stages is not critical in any single stage. The greens are
+ * therefore found by a search that serves all lane groups, and that weights each stage by how
+ * effective its green is for each lane group.
  */
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
@@ -19,15 +21,18 @@ import {
 } from '../intersection-model/lane-groups.ts';
 import { changeMs } from '../intersection-model/stage-sequence.ts';
 
-/** Shorter cycles lose more than they gain as soon as a driver starts late. In seconds. */
+/**
+ * Minimum cycle length. In shorter cycles, a single slow-starting vehicle costs more than the short
+ * cycle saves.
+ */
 export const CYCLE_MIN_S = 40;
-/** Longer cycles hardly raise the capacity, and make everybody wait longer. In seconds. */
+/** Maximum cycle length. Longer cycles add little capacity and increase delay for all traffic. */
 export const CYCLE_MAX_S = 120;
-/** The cycle in which sets of stages are compared. In seconds. */
+/** The cycle length used to compare sets of stages. */
 const CYCLE_USUAL_S = 90;
 /**
- * The bounds of the search for the degree of saturation: from no traffic to four times the
- * capacity.
+ * Bounds of the binary search for the degree of saturation: from almost no traffic to four times
+ * the capacity.
  */
 const DEGREE_MIN = 0.01;
 const DEGREE_MAX = 4;
@@ -36,26 +41,26 @@ const HALVINGS = 14;
 export interface WantedSplit {
   readonly stage: string;
   readonly splitS: number;
-  readonly leastS: number;
+  readonly minS: number;
 }
 
-/** The time that a stage loses in its change, and its shortest split. In seconds. */
+/** A stage with the duration of its change interval and its minimum split, in seconds. */
 interface StageTimes {
   readonly stage: Stage;
   readonly changeS: number;
-  readonly leastS: number;
+  readonly minS: number;
 }
 
 const stageTimesOf = (intersection: Intersection, stages: readonly Stage[]): StageTimes[] =>
   stages.map((stage, k) => {
     const next = stages[(k + 1) % stages.length] ?? stage;
     const changeS = changeMs(intersection, stage, next) / 1000;
-    return { stage, changeS, leastS: Math.max(stageSecondsMin(intersection, stage), changeS) };
+    return { stage, changeS, minS: Math.max(stageSecondsMin(intersection, stage), changeS) };
   });
 
 const sumOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 
-/** The cycle of least delay, within the bounds. In seconds. */
+/** Returns Webster's minimum-delay cycle in seconds, clamped to the allowed range. */
 export const websterCycle = (
   intersection: Intersection,
   stages: readonly Stage[],
@@ -67,7 +72,7 @@ export const websterCycle = (
   const streams = laneGroupsOf(intersection, stages, flows);
   const critical = sumOf(
     allocateGreens(
-      stages.map((stage) => ({ stage, leastS: 0 })),
+      stages.map((stage) => ({ stage, minS: 0 })),
       streams,
       { wholeS: 1, startS: 0 },
     ),
@@ -82,13 +87,16 @@ interface Task {
   readonly cycleS: number;
 }
 
-/** Greens that give all critical lane groups the same degree of saturation, and that degree. */
+/**
+ * Computes greens that give all critical lane groups the same degree of saturation. Returns the
+ * greens and that degree.
+ */
 const balanceGreens = (
   intersection: Intersection,
   frames: readonly StageTimes[],
   { flows, cycleS }: Task,
 ): { greens: number[]; use: number } => {
-  const bare = frames.map(({ stage, changeS, leastS }) => ({ stage, leastS: leastS - changeS }));
+  const bare = frames.map(({ stage, changeS, minS }) => ({ stage, minS: minS - changeS }));
   const stages = frames.map(({ stage }) => stage);
   const streams = laneGroupsOf(intersection, stages, flows);
   const roomS = cycleS - sumOf(frames.map(({ changeS }) => changeS));
@@ -103,7 +111,8 @@ const balanceGreens = (
 };
 
 /**
- * Splits that give all critical lane groups the same degree of saturation, none below its minimum.
+ * Computes splits that give all critical lane groups the same degree of saturation. No split is
+ * below its minimum.
  */
 export const websterSplits = (
   intersection: Intersection,
@@ -112,14 +121,14 @@ export const websterSplits = (
 ): WantedSplit[] => {
   const frames = stageTimesOf(intersection, stages);
   const { greens } = balanceGreens(intersection, frames, task);
-  return frames.map(({ stage, changeS, leastS }, k) => ({
+  return frames.map(({ stage, changeS, minS }, k) => ({
     stage: stage.id,
-    splitS: Math.max(leastS, (greens[k] ?? 0) + changeS),
-    leastS,
+    splitS: Math.max(minS, (greens[k] ?? 0) + changeS),
+    minS,
   }));
 };
 
-/** The lowest degree of saturation that these stages allow, in a cycle of usual length. */
+/** Returns the lowest degree of saturation that these stages can achieve in the reference cycle. */
 export const degreeOfSaturation = (
   intersection: Intersection,
   stages: readonly Stage[],
@@ -129,16 +138,16 @@ export const degreeOfSaturation = (
     .use;
 
 /**
- * Greens, none below its minimum, that give each lane group its flow ratio of `wholeS`, and
- * `startS`. A group with a single stage gets its green there. Any other group that lacks green gets
- * it in the stage that serves most of what is lacking.
+ * Allocates greens so that each lane group receives `ratio * wholeS + startS` seconds and no green
+ * is below its minimum. A lane group that only one stage serves receives its green in that stage.
+ * Any other lane group receives its missing green in the stage that reduces the total deficit most.
  */
 const allocateGreens = (
-  stages: readonly { readonly stage: Stage; readonly leastS: number }[],
+  stages: readonly { readonly stage: Stage; readonly minS: number }[],
   streams: readonly LaneGroup[],
   { wholeS, startS }: { wholeS: number; startS: number },
 ): number[] => {
-  const greens = stages.map(({ leastS }) => leastS);
+  const greens = stages.map(({ minS }) => minS);
   const needs = streams
     .filter(({ ratio }) => ratio > 0)
     .map(({ ratio, worth }) => ({

@@ -1,10 +1,11 @@
 /**
- * Estimates the delay that a plan causes, so that plans can be compared. Pure helper functions for
- * `plan-builder.ts` and `plan-selection.ts`. It only ranks plans; no safety rests on it.
+ * Estimates the vehicle delay under a plan, so that plans can be compared. Pure helper functions
+ * for `plan-builder.ts` and `plan-selection.ts`. The estimate only ranks plans; safety does not
+ * depend on it.
  *
- * Source: Webster (1958) for the delay of even arrivals without a residual queue; Highway Capacity
- * Manual 2000, chapter 16, for residual queues over a quarter of an hour (equation 16-12) and for
- * the effect of arrivals on green (16-10).
+ * Sources: Webster (1958) for uniform delay without a residual queue. Highway Capacity Manual 2000,
+ * chapter 16, for the incremental delay of residual queues over 15 minutes (equation 16-12) and for
+ * the progression factor (equation 16-10).
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
@@ -20,14 +21,12 @@ import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import type { GreenWindow } from './bandwidth.ts';
 import { greenWindows, type StageWindow, stageWindows } from './green-windows.ts';
 
-/** Measured flows by intersection and signal group. */
+/** Measured flows, keyed by intersection and then by signal group. */
 export type MeasuredFlows = ReadonlyMap<string, Flows>;
 
-/** For how long the flows are assumed to last. In hours. */
+/** The analysis period, in hours: the time for which the flows are assumed to last. */
 const PERIOD_H = 0.25;
-/**
- * The formulas are used up to this degree of saturation; beyond it they say nothing more of use.
- */
+/** Cap on the degree of saturation. The delay formulas are not meaningful above this value. */
 const DEGREE_MAX = 3;
 
 interface PlannedIntersection {
@@ -37,7 +36,10 @@ interface PlannedIntersection {
   readonly flows: Flows;
 }
 
-/** The mean delay of a vehicle at an intersection, in seconds; null where nothing is measured. */
+/**
+ * Estimates the mean delay per vehicle and intersection, in seconds. Returns null if no flows are
+ * measured.
+ */
 export const expectedDelayS = (
   state: State,
   plan: Plan,
@@ -102,7 +104,10 @@ const delayOf = (
   return evenS * progression + queueS;
 };
 
-/** The share of a lane group that arrives in platoons during green; null when no link tells. */
+/**
+ * Estimates the proportion of a lane group's platoons that arrives on green. Returns null if no
+ * upstream link has measured flows.
+ */
 const arrivalsOnGreen = (
   { groups }: LaneGroup,
   {
@@ -135,7 +140,10 @@ const arrivalsOnGreen = (
   return all > 0 ? onGreen / all : null;
 };
 
-/** The greens of the group with the longest green, within the district's cycle. */
+/**
+ * Returns the green windows of the signal group with the most green time, relative to the
+ * district's cycle.
+ */
 const greensAt = (
   { turns, plan }: PlannedIntersection,
   groups: readonly string[],
@@ -148,7 +156,7 @@ const greensAt = (
   return longest.map(({ fromS, lengthS }) => ({ fromS: fromS + plan.offsetS, lengthS }));
 };
 
-/** How long both are green in one cycle. In seconds. */
+/** Returns the number of seconds per cycle in which two green windows overlap. */
 const overlapS = (a: GreenWindow, b: GreenWindow, cycleS: number): number => {
   const startS = (((b.fromS - a.fromS) % cycleS) + cycleS) % cycleS;
   const within = Math.min(a.lengthS, startS + b.lengthS) - startS;

@@ -1,7 +1,7 @@
 /**
- * Tells when the signal groups of an intersection are green under the splits of a plan, counted
- * from the beginning of its cycle. Pure helper functions for `plan-builder.ts`, `offsets.ts` and
- * `delay-estimate.ts`.
+ * Computes when each signal group of an intersection is green under the splits of a plan, relative
+ * to the start of the intersection's cycle. Pure helper functions for `plan-builder.ts`,
+ * `offsets.ts` and `delay-estimate.ts`.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
@@ -12,13 +12,13 @@ import type { GreenWindow } from './bandwidth.ts';
 export interface StageWindow {
   readonly stage: Stage;
   readonly fromS: number;
-  /** Without the change that follows. */
+  /** The stage's green time, excluding the change interval that follows. */
   readonly greenS: number;
-  /** The groups that stay green into the next stage. */
+  /** The signal groups that stay green into the next stage. */
   readonly kept: ReadonlySet<string>;
 }
 
-/** The stages of a plan in their order, each with its green. */
+/** Returns the stages of a plan in cycle order, each with its start time and green time. */
 export const stageWindows = (
   intersection: Intersection,
   splits: IntersectionPlan['splits'],
@@ -31,13 +31,18 @@ export const stageWindows = (
   return found.map(({ stage, splitS }, place) => {
     const next = found[(place + 1) % found.length]?.stage ?? stage;
     const greenS = splitS - changeMs(intersection, stage, next) / 1000;
-    const turn = { stage, fromS, greenS, kept: keptBy(intersection, { from: stage, to: next }) };
+    const turn: StageWindow = {
+      stage,
+      fromS,
+      greenS,
+      kept: keptBy(intersection, { from: stage, to: next }),
+    };
     fromS += splitS;
     return turn;
   });
 };
 
-/** The greens of `group` in one cycle. */
+/** Returns the green windows of signal group `group` in one cycle. */
 export const greenWindows = (
   turns: readonly StageWindow[],
   group: string,

@@ -1,10 +1,10 @@
 /**
- * Computes the offsets of a plan: corridors get their green bands one after the other, the busiest
- * first. Where corridors cross, all intersections that are already coordinated with each other are
- * shifted together. Pure helper functions for `plan-builder.ts`.
+ * Computes the offsets of a plan. Green bands are assigned to one corridor at a time, starting with
+ * the busiest. Where corridors cross, all intersections that are already coordinated with each
+ * other are shifted together. Pure helper functions for `plan-builder.ts`.
  *
- * All corridors share one cycle. A cycle for each corridor would leave crossings that belong to two
- * of them without a common one.
+ * All corridors share one cycle length. With a cycle length per corridor, an intersection on two
+ * corridors could not match both.
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
@@ -14,7 +14,7 @@ import { type GreenWindow, type Stop, widestBand } from './bandwidth.ts';
 import type { Corridor } from './corridors.ts';
 import { greenWindows, type StageWindow } from './green-windows.ts';
 
-/** An intersection with its splits. */
+/** An intersection with its planned splits, its stage windows and its measured flows. */
 export interface SplitIntersection {
   readonly intersection: Intersection;
   readonly splits: IntersectionPlan['splits'];
@@ -23,8 +23,8 @@ export interface SplitIntersection {
 }
 
 /**
- * The offset of each intersection. In each set of coordinated intersections, the first has offset
- * 0.
+ * Returns the offset of each intersection. In each set of coordinated intersections, the one with
+ * the lowest id has offset 0.
  */
 export const offsetsOf = (
   planned: readonly SplitIntersection[],
@@ -33,7 +33,10 @@ export const offsetsOf = (
 ): Map<string, number> => {
   const places = new Map(planned.map((one) => [one.intersection.id, one]));
   const offsets = new Map(planned.map(({ intersection }) => [intersection.id, 0]));
-  /** The intersections that each one is coordinated with; all of a set share one list. */
+  /**
+   * Maps each intersection to its set of coordinated intersections. Members of a set share the same
+   * array.
+   */
   const inStep = new Map(planned.map(({ intersection: { id } }) => [id, [id]]));
   for (const corridor of busiestFirst(corridors, places)) {
     for (const piece of uncoordinatedPieces(corridor, inStep)) {
@@ -66,7 +69,7 @@ const busiestFirst = (corridors: readonly Corridor[], places: Places): Corridor[
   return [...corridors].sort((a, b) => (flows.get(b) ?? 0) - (flows.get(a) ?? 0));
 };
 
-/** Vehicles an hour at the ends of all these links together. */
+/** Returns the total flow at the downstream ends of the links, in vehicles per hour. */
 const flowOn = (links: readonly Link[], places: Places): number =>
   links.reduce(
     (sum, { to, toGroups = [] }) =>
@@ -75,7 +78,10 @@ const flowOn = (links: readonly Link[], places: Places): number =>
     0,
   );
 
-/** The pieces of a corridor in which no two intersections are coordinated already. */
+/**
+ * Splits a corridor into segments in which no two intersections are already coordinated with each
+ * other.
+ */
 const uncoordinatedPieces = (
   { stops, out, back }: Corridor,
   inStep: ReadonlyMap<string, readonly string[]>,
@@ -95,7 +101,10 @@ const uncoordinatedPieces = (
     }));
 };
 
-/** What the search for a band needs of each stop, with the greens shifted by the offsets so far. */
+/**
+ * Builds the input of the bandwidth search for a corridor. Greens are shifted by the offsets
+ * assigned so far.
+ */
 const stopsOf = (
   { stops: ids, out, back }: Corridor,
   given: { places: Places; offsets: ReadonlyMap<string, number>; cycleS: number },
@@ -116,8 +125,8 @@ const stopsOf = (
 };
 
 /**
- * The green for traffic that comes by one link and continues on another: that of the group with the
- * highest flow.
+ * Returns the green window for traffic that arrives on link `before` and leaves on link `after`. If
+ * several signal groups serve that traffic, uses the one with the highest flow.
  */
 const greenAt = (
   id: string,

@@ -1,6 +1,7 @@
 /**
- * The hours of plans by an ordered timetable (`protocol/cluster/timetable.ts`), as district files have
- * them: so one rule decides which plan is due. Pure helper functions for `coordination.ts`.
+ * Converts an operator's timetable (`protocol/cluster/timetable.ts`) into plan hours in the format
+ * of the district file, so that a single rule decides which plan is due. Pure helper functions for
+ * `coordination.ts`.
  */
 import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { type Hours, WEEKDAYS } from '../../protocol/district/calendar.ts';
@@ -14,19 +15,19 @@ const timeOf = (minute: number): string =>
     .map((part) => String(part).padStart(2, '0'))
     .join(':');
 
-/** When which plan begins and ends, by the name of the day. */
+/** Expands a timetable into periods, each with a plan, a weekday, a start time and an end time. */
 const rowsOf = ({ week, tables }: Timetable): { plan: string; hours: Hours }[] => {
   const switchesOn = (day: number): Switch[] =>
     [...(tables.find(({ number }) => number === week[day])?.switches ?? [])].sort(
       (a, b) => a.minute - b.minute,
     );
-  // What stands at midnight on Monday began in the week before.
+  // The plan that is active at 00:00 on Monday is set by the last switch of the previous week.
   const all = week.flatMap((_, day) => switchesOn(day));
   let standing = all.at(-1)?.plan;
   return week.flatMap((_, day) => {
     const days = [WEEKDAYS[(day + 1) % 7] as string];
     const switches = switchesOn(day);
-    // Hours that begin and end at midnight would be empty.
+    // Always split the day at noon, because a period from midnight to midnight would be empty.
     const instants = [...new Set([0, NOON, ...switches.map(({ minute }) => minute)])];
     return instants
       .sort((a, b) => a - b)
@@ -40,7 +41,10 @@ const rowsOf = ({ week, tables }: Timetable): { plan: string; hours: Hours }[] =
   });
 };
 
-/** The plans of a district file, with the hours of the timetable on ordinary days. */
+/**
+ * Returns the plans of the district file with their hours on ordinary days replaced by the
+ * timetable. Hours for special days are preserved.
+ */
 export const withOrderedHours = (
   filed: readonly FiledPlan[],
   timetable: Timetable | undefined,

@@ -1,8 +1,8 @@
 /**
- * Computes a plan for the intersections of a district: one cycle for all, as long as the busiest
- * intersection needs; splits from measured flows or, without any, in proportion to the
- * intersections' own programs; and offsets that give corridors green bands (`offsets.ts`). Only the
- * stages that the traffic needs are planned.
+ * Computes a signal plan for the intersections of a district. All intersections share one cycle
+ * length, which the busiest intersection determines. Splits are computed from measured flows or,
+ * without measurements, in proportion to each intersection's own program. Offsets create green
+ * bands along corridors (`offsets.ts`). Stages that the traffic does not need are omitted.
  */
 
 import type { State } from '../../protocol/cluster/log-commands.ts';
@@ -25,26 +25,28 @@ import { expectedDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { stageWindows } from './green-windows.ts';
 import { offsetsOf, type SplitIntersection } from './offsets.ts';
 
-/** The green of a stage about which nothing else is known. In seconds. */
+/** Default green time for a stage that has neither measured flows nor a program. */
 const GREEN_DEFAULT_S = 20;
-/** The longest cycle that is taken over from imported programs. In seconds. */
+/** Maximum cycle length that is accepted from imported programs. */
 const PROGRAM_CYCLE_MAX_S = 180;
 
 const NOTHING: MeasuredFlows = new Map();
 
 /**
- * Further cycles to try, as factors of the one that the busiest intersection needs: near it delays
- * hardly differ (Webster 1958), and another cycle may fit the corridors better.
+ * Alternative cycle lengths to evaluate, as factors of the cycle that the busiest intersection
+ * needs. Delay varies little near that optimum (Webster 1958), and another cycle may suit the
+ * corridors better.
  */
 const CYCLES_TRIED = [0.9, 1.15, 1.3];
 /**
- * With more intersections no further cycles are tried: the computation must not delay the leader's
- * heartbeats.
+ * Alternative cycle lengths are evaluated only up to this number of intersections, so that the
+ * computation does not delay the leader's heartbeats.
  */
 const TRIED_FOR_MAX = 64;
 
 /**
- * The plan for all intersections of `state`. A district without intersections gets an empty plan.
+ * Builds a plan for all intersections in `state`. The plan is empty if the district has no
+ * intersections.
  */
 export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NOTHING): Plan => {
   const intersections = [...intersectionsOf(state)].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -77,7 +79,7 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
   return best.plan;
 };
 
-/** An intersection, the stages to run, and its flows if they are measured. */
+/** An intersection to plan, with the stages to run and any measured flows. */
 interface Task {
   readonly intersection: Intersection;
   readonly stages: readonly Stage[];
@@ -105,7 +107,7 @@ const planIntersections = (
   }));
 };
 
-/** The common cycle, in whole seconds. */
+/** Computes the common cycle length, in whole seconds. */
 const commonCycle = (tasks: readonly Task[]): number => {
   const wanted = tasks.map((task) => {
     const { intersection, stages, flows } = task;
@@ -117,27 +119,28 @@ const commonCycle = (tasks: readonly Task[]): number => {
   );
 };
 
-/** The shortest cycle that leaves each stage of each intersection its minimum. */
+/** Computes the shortest cycle that gives every stage of every intersection its minimum split. */
 const shortestCycle = (tasks: readonly Task[]): number => {
-  const leasts = tasks.map((task) =>
-    wantedSplits(task).reduce((sum, { leastS }) => sum + leastS, 0),
-  );
+  const leasts = tasks.map((task) => wantedSplits(task).reduce((sum, { minS }) => sum + minS, 0));
   return Math.ceil(Math.max(5, ...leasts));
 };
 
 const total = (wishes: readonly WantedSplit[]) =>
   wishes.reduce((sum, { splitS }) => sum + splitS, 0);
 
-/** The splits that the stages ask for while nothing is measured. */
+/**
+ * Computes the target splits for an intersection without measured flows, from its program or from
+ * default greens.
+ */
 const wantedSplits = ({ intersection, stages }: Task): WantedSplit[] => {
   const greens = programGreens(intersection);
   return stages.map((stage) => {
-    const leastS = stageSecondsMin(intersection, stage);
+    const minS = stageSecondsMin(intersection, stage);
     const greenS = greens.get(stage.id) ?? defaultGreen(intersection, stage);
     return {
       stage: stage.id,
-      splitS: Math.max(leastS, greenS + changeOf(intersection, stage)),
-      leastS,
+      splitS: Math.max(minS, greenS + changeOf(intersection, stage)),
+      minS,
     };
   });
 };
@@ -154,17 +157,17 @@ const defaultGreen = (intersection: Intersection, stage: Stage) =>
   Math.min(GREEN_DEFAULT_S, ...lit(intersection, stage).map(({ maxGreenS }) => maxGreenS));
 
 /**
- * Stretches or shrinks splits to fill the cycle, none below its minimum. They are rounded down to
- * tenths of a second, so that the remainder lengthens a split and never shortens one.
+ * Scales splits to fill the cycle, keeping each at or above its minimum. Splits are rounded down to
+ * tenths of a second, so that the rounding remainder can only lengthen a split.
  */
 export const fitToCycle = (wishes: readonly WantedSplit[], cycleS: number) => {
-  const spareWanted = wishes.reduce((sum, { splitS, leastS }) => sum + splitS - leastS, 0);
-  const spare = cycleS - wishes.reduce((sum, { leastS }) => sum + leastS, 0);
-  const splits = wishes.map(({ stage, splitS, leastS }) => {
-    const share = spareWanted > 0 ? (splitS - leastS) / spareWanted : 1 / wishes.length;
+  const spareWanted = wishes.reduce((sum, { splitS, minS }) => sum + splitS - minS, 0);
+  const spare = cycleS - wishes.reduce((sum, { minS }) => sum + minS, 0);
+  const splits = wishes.map(({ stage, splitS, minS }) => {
+    const share = spareWanted > 0 ? (splitS - minS) / spareWanted : 1 / wishes.length;
     return {
       stage,
-      splitS: Math.max(leastS, Math.floor((leastS + spare * share) * 10 + 1e-9) / 10),
+      splitS: Math.max(minS, Math.floor((minS + spare * share) * 10 + 1e-9) / 10),
     };
   });
   const drift = cycleS - splits.reduce((sum, { splitS }) => sum + splitS, 0);
@@ -176,7 +179,9 @@ export const fitToCycle = (wishes: readonly WantedSplit[], cycleS: number) => {
   );
 };
 
-/** The greens of the program that was imported with an intersection, by stage. In seconds. */
+/**
+ * Returns the green time of each stage in the intersection's first imported program, in seconds.
+ */
 const programGreens = (intersection: Intersection): Map<string, number> => {
   const greens = new Map<string, number>();
   for (const { stage, greenS } of intersection.programs?.[0]?.steps ?? []) {
@@ -185,7 +190,10 @@ const programGreens = (intersection: Intersection): Map<string, number> => {
   return greens;
 };
 
-/** The stages in the order of the first program, or as listed. */
+/**
+ * Returns the stages of the intersection's first program in program order, or all stages if it has
+ * no program.
+ */
 export const stagesOf = (intersection: Intersection): Stage[] => {
   const order = [...programGreens(intersection).keys()];
   return intersection.stages
@@ -194,9 +202,9 @@ export const stagesOf = (intersection: Intersection): Stage[] => {
 };
 
 /**
- * The same, without the stages that this traffic does not need: each of their groups has an equally
- * good green in another stage, and the degree of saturation does not rise when the time goes to the
- * others.
+ * Returns the result of `stagesOf` without redundant stages. A stage is redundant if each of its
+ * signal groups has an equally good green in another stage, and reassigning its time does not
+ * increase the degree of saturation.
  */
 export const neededStages = (intersection: Intersection, flows: Flows): Stage[] => {
   const isServed = (stage: Stage, others: readonly Stage[]) =>

@@ -1,10 +1,11 @@
 /**
- * Changes the cycle, the offsets and the splits of a plan, as operators order it. Nothing is checked
- * here: the result is a plan like any other, and is checked as one.
+ * Applies an operator's changes to the cycle, offsets and splits of a plan. This module does not
+ * validate; the result is validated like any other plan.
  *
- * What was not ordered follows. In another cycle, or beside an ordered split, the other stages share
- * the rest as they did before, none below its minimum. An offset keeps its seconds, because it is
- * mostly the travel time from a neighbour.
+ * Values that the operator did not specify are adjusted to fit. If the cycle or a split changes,
+ * the other stages share the remaining time in their previous proportions, and none falls below its
+ * minimum. Offsets keep their value in seconds, because an offset usually reflects the travel time
+ * from a neighbouring intersection.
  */
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -12,7 +13,7 @@ import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { fitToCycle } from './plan-builder.ts';
 import { nameOf } from './plan-selection.ts';
 
-/** What is ordered, in seconds. */
+/** The changes that an operator requested, in seconds. */
 export interface PlanChanges {
   readonly cycleS?: number | undefined;
   readonly offsets: readonly { readonly intersection: string; readonly offsetS: number }[];
@@ -23,7 +24,10 @@ export interface PlanChanges {
   }[];
 }
 
-/** The changed plan, under a name of its own: nodes tell by the name which plan they follow. */
+/**
+ * Returns the plan with the changes applied. The result has a new id, because nodes use the id to
+ * identify the plan that they follow.
+ */
 export const changedPlan = (
   plan: Plan,
   changes: PlanChanges,
@@ -43,7 +47,7 @@ export const changedPlan = (
   };
 };
 
-/** `rush` becomes `rush+1`, and that `rush+2`. */
+/** Derives the id of a changed plan: `rush` becomes `rush+1`, and `rush+1` becomes `rush+2`. */
 const changedName = (plan: Plan): string => {
   const [, name = '', count = '0'] = /^(.*?)(?:\+(\d+))?$/s.exec(nameOf(plan)) ?? [];
   const suffix = `+${Number(count) + 1}`;
@@ -71,13 +75,14 @@ const changedSplits = (
   }
   const wishes = others.map(({ stage, splitS }) => {
     const found = described?.stages.find((one) => one.id === stage);
-    return { stage, splitS, leastS: described && found ? stageSecondsMin(described, found) : 0 };
+    return { stage, splitS, minS: described && found ? stageSecondsMin(described, found) : 0 };
   });
-  const leastS = wishes.reduce((sum, one) => sum + one.leastS, 0);
-  // Without room for the minimums all others become too short, and the check of the plan names them.
+  const minS = wishes.reduce((sum, one) => sum + one.minS, 0);
+  // If the minimum splits do not fit, all unspecified splits are scaled below their minimum, so
+  // that plan validation reports each of them.
   const fitted =
-    leftS < leastS
-      ? wishes.map((one) => ({ ...one, splitS: round((one.leastS * leftS) / leastS) }))
+    leftS < minS
+      ? wishes.map((one) => ({ ...one, splitS: round((one.minS * leftS) / minS) }))
       : fitToCycle(wishes, leftS);
   return splits.map(({ stage }) => ({
     stage,

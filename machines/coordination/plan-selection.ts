@@ -1,14 +1,14 @@
 /**
- * Selects the plan that should be in force. Pure helper functions for `coordination.ts`.
+ * Selects the plan that should be active. Pure helper functions for `coordination.ts`.
  *
- * An operator's plan stays until the operator gives it back. A filed plan with hours is in force in
- * its hours. At other times the leader begins with the filed plan without hours, or with a computed
- * one if that does not fit the district, and replaces it by a plan from measured flows once that is
- * expected to cause clearly less delay.
+ * An operator's plan stays active until the operator releases it. A configured plan with hours is
+ * active during those hours. At other times, the leader starts with the configured plan that has no
+ * hours, or with a computed plan if that one does not fit the district. The leader switches to a
+ * plan computed from measured flows once that plan is expected to cause clearly less delay.
  *
- * Plans are compared by their contents, because several filed plans may be equal: what is in force
- * already is never adopted again under another name. Whether the hours of the plan in force are
- * over is known by its name, because an equal plan may have no hours.
+ * Plans are compared by content, because several configured plans may be identical, and the active
+ * plan must not be adopted again under another id. Whether the active plan's hours have ended is
+ * determined by its id, because an identical plan may have no hours.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -22,35 +22,35 @@ import { expectedDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { buildPlan } from './plan-builder.ts';
 import { type Absence, completedPlan, isSomebodyAway } from './short-absence.ts';
 
-/** The flows that an intersection reported, and when. */
+/** The flows that an intersection reported, and the time of the report. */
 export interface TrafficReport {
   readonly flows: readonly (Flow & { readonly group: string })[];
   readonly atMs: number;
 }
 
 export interface PlanningState {
-  /** The plans of this node's district file, used as long as they fit the district. */
+  /** The plans in this node's district file. A plan is used only if it fits the district. */
   readonly filed: readonly FiledPlan[];
   readonly state: State;
   readonly term: number;
   readonly count: number;
-  /** Minutes since midnight; null until the time of day is known. */
+  /** Minutes since midnight, or null until the time of day is known. */
   readonly minute: number | null;
-  /** The names of the days; without them only plans for every day are due. */
+  /** The day names that apply to today and yesterday. If undefined, only daily plans can be due. */
   readonly days?: Days | undefined;
-  /** By intersection. */
+  /** The latest traffic report of each intersection. */
   readonly reports: Pairs<TrafficReport>;
   readonly absences: readonly Absence[];
 }
 
 /**
- * The part of the delay that a new plan must save: the change itself costs a cycle or two, and the
- * estimate is rough.
+ * Minimum fraction of the delay that a new plan must save. A plan change disrupts one or two
+ * cycles, and the delay estimate is rough.
  */
 const GAIN_MIN = 0.1;
-/** Reports that are older than the latest one by this much are ignored. In milliseconds. */
+/** Traffic reports are ignored if they are this much older than the latest report. */
 const AGE_MS_MAX = 600_000;
-/** The prefix of the ids of plans that were made from measured flows. */
+/** Id prefix of plans that were computed from measured flows. */
 const MEASURED_PREFIX = 'measured';
 
 export const covers = (plan: Plan | undefined, state: State): boolean => {
@@ -60,14 +60,14 @@ export const covers = (plan: Plan | undefined, state: State): boolean => {
   return planned.size === served.length && served.every(({ id }) => planned.has(id));
 };
 
-/** Leaders end the ids of their plans with the term and a number. */
+/** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */
 const LEADER_SUFFIX = /(^|\.)(t\d+\.\d+)$/;
 
 const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec(id)?.[2];
 
 const nameBy = (name: string, suffix: string): string => `${name}.${suffix}`.slice(-64);
 
-/** What the lamps follow, whatever the plan is called. */
+/** Serialises a plan's timings without its id, for comparison. */
 const contentOf = ({ cycleS, intersections }: Plan): string => {
   const sorted = [...intersections].sort((a, b) => (a.id < b.id ? -1 : 1));
   return canonicalJson({ cycleS, intersections: sorted });
@@ -77,42 +77,52 @@ export const isSame = (a: Plan | undefined, b: Plan): boolean =>
   a !== undefined && (a === b || contentOf(a) === contentOf(b));
 
 /**
- * Whether the plan stays whatever the time and the traffic, because no leader made it. An operator's
- * plan outlives the leader under whom it was adopted, for as long as it covers the district.
+ * True if an operator adopted the plan and it still covers the district. Such a plan stays active
+ * regardless of the time of day, the traffic and leader changes.
  */
 const isKept = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && covers(plan, state);
 
-/** Leaders number their plans from 1, so none of theirs ends like this. */
+/**
+ * Id suffix that marks a released plan. It cannot clash with a leader's suffix, because leaders
+ * number their plans from 1.
+ */
 const RELEASED = 't0.0';
 
 /**
- * The same plan under a name that no operator gave it: the leader may then replace it. A command of
- * its own would say the same, but nodes of earlier releases would not know it.
+ * Returns the same plan with an id that marks it as released, which allows the leader to replace
+ * it. A dedicated command would be equivalent, but nodes running earlier versions would not
+ * recognise it.
  */
 export const releasedPlan = (plan: Plan): Plan => ({ ...plan, id: nameBy(plan.id, RELEASED) });
 
-/** Whether an operator has given the plan back, and no leader has chosen since. */
+/** True if an operator has released the plan and no leader has selected another since. */
 export const isReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED;
 
-/** Whether the district chose the plan itself, so that it changes with the traffic and the time. */
+/**
+ * True if the plan is under the leader's control, so that it may change with the traffic and the
+ * time of day.
+ */
 export const isOwnChoice = (plan: Plan): boolean => suffixOf(plan) !== undefined;
 
-/** The name of a plan without what leaders add to it. Computed plans have none. */
+/**
+ * Returns a plan's id without the leader's suffix, or `plan` for a computed plan that has no other
+ * name.
+ */
 export const nameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
 
 /**
- * Whether the plan in force is that of a corridor through several districts. It ends unless it is
- * renewed.
+ * True if the active plan belongs to a corridor through several districts. Such a plan expires
+ * unless it is renewed.
  */
 export const isOfCorridor = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
 
-/** Whether the plan was made from measured flows; a new leader then keeps it. */
+/** True if the plan was computed from measured flows. A new leader keeps such a plan. */
 const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.t`);
 
 /**
- * A filed plan for the intersections that are there, if it fits them. They may be fewer than the
- * file describes.
+ * Restricts a configured plan to the district's current intersections, which may be fewer than the
+ * file describes. Returns undefined if the result is incomplete or invalid.
  */
 const fittingPlan = ({ hours: _, ...plan }: FiledPlan, state: State): Plan | undefined => {
   const served = new Set(intersectionsOf(state).map(({ id }) => id));
@@ -122,7 +132,9 @@ const fittingPlan = ({ hours: _, ...plan }: FiledPlan, state: State): Plan | und
   return covers(fitting, state) && isSound() ? fitting : undefined;
 };
 
-/** The first of these plans of the district file that fits, named as this leader's. */
+/**
+ * Returns the first of the configured plans that fits the district, with this leader's id suffix.
+ */
 const firstFitting = (
   plans: readonly FiledPlan[],
   { state, term, count }: PlanningState,
@@ -136,11 +148,17 @@ const firstFitting = (
 
 const NO_DAYS: Days = { today: [], yesterday: [] };
 
-/** The precedence of a filed plan whose hours include the present time. */
+/**
+ * Returns the precedence of a configured plan if its hours include the current time, otherwise
+ * undefined.
+ */
 const dueNow = ({ hours }: FiledPlan, { minute, days = NO_DAYS }: PlanningState) =>
   hours && minute !== null ? dueBy(hours, minute, days) : undefined;
 
-/** The filed plan whose hours include the present time: the one that names the day most exactly. */
+/**
+ * Returns the configured plan whose hours include the current time. If several do, the most
+ * specific day takes precedence.
+ */
 const duePlan = (choice: PlanningState): Plan | undefined => {
   const due = choice.filed.flatMap((plan) => {
     const precedence = dueNow(plan, choice);
@@ -153,7 +171,7 @@ const duePlan = (choice: PlanningState): Plan | undefined => {
   );
 };
 
-/** Whether a leader adopted the plan for its hours, which are over. */
+/** True if a leader adopted the plan for its configured hours and those hours have ended. */
 const isOver = (plan: Plan, choice: PlanningState): boolean => {
   const suffix = suffixOf(plan);
   if (choice.minute === null || suffix === undefined) return false;
@@ -162,7 +180,7 @@ const isOver = (plan: Plan, choice: PlanningState): boolean => {
   );
 };
 
-/** Whether the time of day calls for another plan than the one in force. */
+/** True if the time of day requires a different plan from the active one. */
 export const isTimedChangeDue = (choice: PlanningState): boolean => {
   const { state } = choice;
   const { plan } = state;
@@ -172,14 +190,14 @@ export const isTimedChangeDue = (choice: PlanningState): boolean => {
   return isOver(plan, choice) && !isSame(plan, nextPlan(choice));
 };
 
-/** The plan with which a leader begins outside of all hours. */
+/** Returns the plan that a leader starts with when no plan with hours is due. */
 const firstPlan = (choice: PlanningState): Plan => {
   const { filed, state, term, count } = choice;
   const timeless = filed.filter(({ hours }) => !hours);
   return firstFitting(timeless, choice) ?? buildPlan(state, `t${term}.${count}`);
 };
 
-/** The plan to adopt where none is in force that could stay. */
+/** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
 export const nextPlan = (choice: PlanningState): Plan => {
   const due = duePlan(choice);
   if (due) return due;
@@ -188,8 +206,8 @@ export const nextPlan = (choice: PlanningState): Plan => {
 };
 
 /**
- * The plan that should be in force: the present one as long as it may stay. While somebody is away
- * for a short time, only the time of day calls for another.
+ * Selects the plan that should be active, preferring the current plan. While a member is
+ * temporarily absent, only the time of day causes a change.
  */
 export const wantedPlan = (choice: PlanningState): Plan => {
   const { state, absences } = choice;
@@ -204,8 +222,8 @@ export const wantedPlan = (choice: PlanningState): Plan => {
 };
 
 /**
- * A plan from measured flows, if it is expected to cause clearly less delay than `plan`, by default
- * the one in force.
+ * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
+ * than `plan`, which defaults to the active plan. Returns null otherwise.
  */
 export const findBetterPlan = (choice: PlanningState, plan = choice.state.plan): Plan | null => {
   const { state, term, count } = choice;
@@ -227,6 +245,6 @@ const measuredFlows = ({ reports, state }: PlanningState): MeasuredFlows => {
   );
 };
 
-/** Whether `node` serves the intersection, and so may report its traffic. */
+/** True if `node` serves the intersection and may therefore report its traffic. */
 export const servesAt = (state: State, node: string, intersection: string): boolean =>
   intersectionsOf(state).some((one) => one.id === intersection && nodesOf(one).includes(node));

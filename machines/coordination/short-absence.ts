@@ -1,13 +1,17 @@
 /**
- * Remembers the intersections that have just left, so that their return changes nobody else's plan.
- * The replicated state forgets an intersection, and its part of the plan, when its last node says
- * goodbye. But most nodes that say goodbye are back soon: they are upgraded or restarted, or their
- * host is. Then the plan in force is completed by the part that it had before.
+ * Tracks intersections that left recently, so that their return does not change the plan of the
+ * other intersections.
  *
- * An intersection counts as taken out when it has been away for ten reviews of the plan, which is
- * ten minutes: longer than a host takes to start again, and short enough for the others to get a
- * plan that no longer provides for it. Until then the plan in force goes on. It serves the others as
- * before, whereas each change takes them out of step for a cycle or two.
+ * When the last node of an intersection leaves, the replicated state drops the intersection and its
+ * part of the plan. However, most nodes that leave return soon, because the node or its host is
+ * only being upgraded or restarted. The intersection's previous part is then restored to the active
+ * plan.
+ *
+ * An intersection counts as removed once it has been absent for ten plan reviews, which is ten
+ * minutes. That is longer than a host takes to reboot, yet short enough for the other intersections
+ * to get a plan that no longer allows for the removed one. Until then, the active plan continues:
+ * it serves the other intersections as before, whereas every change disrupts their coordination for
+ * one or two cycles.
  */
 import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
@@ -15,22 +19,30 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { intersectionsOf, stateAfter } from '../replicated-state/apply-command.ts';
 
-/** A member that has left, and perhaps returned since, but not yet to the plan. */
+/**
+ * A member that has left. It may have rejoined since, but has not been restored to the plan yet.
+ */
 export interface Absence {
   readonly member: Member;
-  /** Its intersection's part of the plan in force; null while other nodes still serve it. */
+  /**
+   * The part of the active plan for the member's intersection. Null while other nodes still serve
+   * that intersection.
+   */
   readonly planned: IntersectionPlan | null;
-  /** How often the leader has reviewed the plan since. */
+  /** Number of plan reviews since the member left. */
   readonly reviews: number;
 }
 
-/** After this many reviews of the plan, an absent intersection counts as taken out. */
+/** Number of plan reviews after which an absent intersection counts as removed. */
 const REVIEWS_MAX = 10;
 
 const partOf = ({ plan }: State, intersection: string) =>
   plan?.intersections.find(({ id }) => id === intersection);
 
-/** The absences after an event on the node's bus. A new plan needs nothing of the one before it. */
+/**
+ * Updates the absences for an event on the node's bus. Adopting a plan with a new id clears all
+ * absences.
+ */
 export const absencesAfter = (
   absences: readonly Absence[],
   state: State,
@@ -55,19 +67,19 @@ export const absencesAfter = (
   return [...others, { member, planned, reviews: 0 }].slice(-MEMBERS_MAX);
 };
 
-/** The absences after a review of the plan, without the intersections that count as taken out. */
+/** Counts one plan review for each absence, and drops the absences that have expired. */
 export const reviewAbsences = (absences: readonly Absence[]): readonly Absence[] =>
   absences
     .map((absence) => ({ ...absence, reviews: absence.reviews + 1 }))
     .filter(({ reviews }) => reviews < REVIEWS_MAX);
 
-/** Whether a member is away that is expected back. */
+/** True if a member that is expected to return is still absent. */
 export const isSomebodyAway = (absences: readonly Absence[], { members }: State): boolean =>
   absences.some(({ member }) => !members.some(({ node }) => node === member.node));
 
 /**
- * The plan in force, completed by the former parts of intersections that have returned unchanged.
- * Undefined if it does not cover the district even so.
+ * Returns the active plan with the previous parts restored for intersections that have returned
+ * unchanged. Returns undefined if the result still does not cover the district.
  */
 export const completedPlan = (state: State, absences: readonly Absence[]): Plan | undefined => {
   const { plan } = state;
@@ -83,7 +95,10 @@ export const completedPlan = (state: State, absences: readonly Absence[]): Plan 
   return { ...plan, intersections: [...plan.intersections, ...kept] };
 };
 
-/** Whether a member describes its intersection and streets as before. Its disk may be new. */
+/**
+ * True if a member describes its intersection and links as it did before it left. Its store may
+ * differ.
+ */
 const isUnchanged = (member: Member, { members }: State): boolean => {
   const present = members.find(({ node }) => node === member.node);
   return canonicalJson({ ...present, store: '' }) === canonicalJson({ ...member, store: '' });

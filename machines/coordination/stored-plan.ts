@@ -1,10 +1,10 @@
 /**
- * Finds the plan that a node followed before it was restarted, in its log. The log does not say how
- * much of itself is committed, and only a leader can tell. A node that waited for that would begin
- * with a stage of no plan, and one without a majority would never follow its plan again.
+ * Recovers the plan that a node followed before a restart from its stored log. The log does not
+ * record its commit index, which only a leader can provide. A node that waited for a leader would
+ * start with an unplanned stage, and a node without a majority would never resume its plan.
  *
- * The last entries may never have been committed. That matters little: no safety rests on a plan,
- * and the committed one replaces it as soon as it is known.
+ * The last entries may never have been committed. This is harmless, because safety does not depend
+ * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -13,8 +13,8 @@ import type { StoredLog } from '../consensus/replica-state.ts';
 import { apply, initialState, intersectionsOf } from '../replicated-state/apply-command.ts';
 
 /**
- * The last plan of a stored log. Null if there is none, or if it was made for another description of
- * the intersection, whose stages may have changed.
+ * Returns the last plan in a stored log. Returns null if there is none, or if the plan was made for
+ * a different description of the intersection, whose stages may have changed.
  */
 export const storedPlan = (
   { base, first, entries }: StoredLog,

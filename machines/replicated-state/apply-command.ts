@@ -1,7 +1,7 @@
 /**
- * Applies commands to the state that the district agrees on. The result depends on the log alone.
- * Everything that was checked when a command was proposed is checked again here: an invalid command
- * changes nothing, on every node alike.
+ * Applies commands to the district's replicated state. The result depends only on the log. Every
+ * check made when a command was proposed is repeated here, so an invalid command has no effect on
+ * any node.
  */
 import { pathText } from '../../protocol/assert.ts';
 import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
@@ -35,18 +35,20 @@ import {
   releaseRight,
 } from './right-of-way.ts';
 
-/** Initial states that the nodes of one process share. */
+/** Maximum number of cached initial states, which the nodes of one process share. */
 const FIRST_STATES_MAX = 16;
 const firstStates = lruCache<State>(FIRST_STATES_MAX);
 
 /**
- * The state before any entry. Equal ones are one object, so that the nodes of a simulated city
- * share their states.
+ * Returns the state before the first log entry. Equal voter lists yield the same object, so that
+ * the nodes of a simulation share their states.
  */
 export const initialState = (voters: readonly Voter[]): State =>
   firstStates(JSON.stringify(voters), () => ({ voters: [...voters], members: [] }));
 
-/** The intersections of each list of members. Most commands leave the members as they are. */
+/**
+ * Cache of the intersections for each member list. Most commands leave the member list unchanged.
+ */
 const intersections = new WeakMap<readonly Member[], readonly Intersection[]>();
 
 export const intersectionsOf = ({ members }: Pick<State, 'members'>): readonly Intersection[] => {
@@ -71,12 +73,13 @@ interface Evaluation {
 }
 
 /**
- * The results of each command in the last states in which it was evaluated, by identity; neither
- * ever changes. A leader applies a command that it has just checked, and the nodes of a simulated
- * city apply the same commands to the same states: each is evaluated once.
+ * Cache of each command's results for the most recent states, keyed by identity (commands and
+ * states are immutable). A leader applies a command that it has just validated, and the nodes of a
+ * simulation apply the same commands to the same states. With this cache, each pair is evaluated
+ * once.
  */
 const evaluations = new WeakMap<Command, Evaluation[]>();
-/** States that are remembered for each command. */
+/** Maximum number of cached results per command. */
 const EVALUATIONS_MAX = 8;
 
 const evaluate = (state: State, command: Command): Evaluation => {
@@ -94,13 +97,13 @@ const evaluate = (state: State, command: Command): Evaluation => {
   return evaluation;
 };
 
-/** The state after `command`. */
+/** Returns the state after applying `command`. An invalid command leaves the state unchanged. */
 export const apply = (state: State, command: Command): State => evaluate(state, command).next;
 
 /**
- * The state after any event on a node's bus. It stays the same unless something was committed or
- * restored. The replica adds the new state to `replica.committed`; where it is missing, the command
- * is applied here.
+ * Returns the replicated state after an event on a node's bus. Only `replica.committed` and
+ * `replica.restored` change it. The replica attaches the new state to `replica.committed`; if that
+ * state is missing, the command is applied here.
  */
 export const stateAfter = (state: State, event: Emitted | Heard): State => {
   if (event.type === 'replica.restored') return event.state;
@@ -120,7 +123,8 @@ const change = (state: State, command: Command): State => {
     case 'district.dismiss': {
       const members = state.members.filter(({ node }) => node !== command.node);
       const served = new Set(intersectionsOf({ ...state, members }).map(({ id }) => id));
-      // Orders stay: the node may only be restarted, while people work in the junction.
+      // Operator orders are retained, because the node may only be restarting while people work in
+      // the intersection.
       const { plan, preemptions = [], entered, ...others } = state;
       const still = entered && enteredWithout(state, command.node);
       const rest = { ...others, ...(still && { entered: still }) };
@@ -145,7 +149,8 @@ const change = (state: State, command: Command): State => {
     case 'preempt.call': {
       const { kind: _, ...call } = command;
       const { preemptions = [] } = state;
-      // A cabinet renews its input as long as it is set. The call keeps its place in the order.
+      // A cabinet renews its preemption while the input is active. A renewed call keeps its
+      // position in the queue.
       const isRenewed = call.isLocal && preemptions.some(({ id }) => id === call.id);
       const standing = isRenewed
         ? preemptions.map((known) => (known.id === call.id ? call : known))
@@ -181,7 +186,10 @@ const change = (state: State, command: Command): State => {
 const othersThan = ({ preemptions = [] }: State, call: string) =>
   preemptions.filter(({ id }) => id !== call);
 
-/** Without preemptions the field is left out, so that the state equals one that never had any. */
+/**
+ * Sets the preemptions. An empty list is omitted, so that the state equals a state that never had
+ * preemptions.
+ */
 const withPreemptions = (state: State, standing: readonly Preemption[]): State => {
   const { preemptions: _, ...rest } = state;
   return standing.length > 0 ? { ...rest, preemptions: [...standing] } : rest;
@@ -189,7 +197,9 @@ const withPreemptions = (state: State, standing: readonly Preemption[]): State =
 
 const byNode = (a: { node: string }, b: { node: string }) => (a.node < b.node ? -1 : 1);
 
-/** Why `command` must not be applied to `state`; empty if it may be. */
+/**
+ * Returns the reasons why `command` cannot be applied to `state`, or an empty list if it is valid.
+ */
 export const problemsOf = (state: State, command: Command): readonly string[] =>
   evaluate(state, command).problems;
 
@@ -224,7 +234,7 @@ const findProblems = (state: State, command: Command): string[] => {
     case 'preempt.clear':
       return state.preemptions?.some(({ id }) => id === command.id)
         ? []
-        : [`no preemption ${command.id} stands`];
+        : [`no active preemption with id ${command.id}`];
     case 'order.give': {
       const found = placeOf(state, command);
       return found ? giveProblems(state, command, found) : unknownPlace(state, command);
@@ -243,7 +253,9 @@ const findProblems = (state: State, command: Command): string[] => {
   }
 };
 
-/** Why a call's intersection or group does not exist, with those that do. */
+/**
+ * Checks that a call's intersection and signal group exist. The error message lists the valid ids.
+ */
 const placeProblems = (
   state: State,
   { intersection, group }: Pick<Preemption, 'intersection' | 'group'>,
@@ -264,7 +276,8 @@ const unknownPlace = (state: State, { intersection }: { readonly intersection: s
 const admitProblems = (state: State, { node, intersection }: Member): string[] => {
   const problems: string[] = [];
   const former = state.members.find((member) => member.node === node);
-  if (!former && state.members.length >= MEMBERS_MAX) problems.push('the district is full');
+  if (!former && state.members.length >= MEMBERS_MAX)
+    problems.push('the district already has the maximum number of members');
   if (!intersection) return problems;
   if (!nodesOf(intersection).includes(node)) {
     problems.push(`${intersection.id} is not served by ${node}`);
@@ -280,7 +293,8 @@ const admitProblems = (state: State, { node, intersection }: Member): string[] =
   } else if (agreed) {
     problems.push(
       ...contractDifferences(agreed, intersection).map(
-        (difference) => `${intersection.id} is described otherwise: ${difference}`,
+        (difference) =>
+          `the description of ${intersection.id} differs from the district's: ${difference}`,
       ),
     );
   }
@@ -297,10 +311,11 @@ const voterProblems = ({ voters, members }: State, next: readonly Voter[]): stri
   const added = next.filter((voter) => !before.has(key(voter)));
   const removed = voters.filter((voter) => !after.has(key(voter)));
   const problems: string[] = [];
-  if (added.length + removed.length !== 1) problems.push('voters must change by exactly one');
-  if (next.length === 0) problems.push('there must be a voter');
-  if (after.size < next.length) problems.push('a voter is named twice');
-  if (next.length > VOTERS_MAX + 1) problems.push(`at most ${VOTERS_MAX} voters`);
+  if (added.length + removed.length !== 1)
+    problems.push('exactly one voter must be added or removed');
+  if (next.length === 0) problems.push('at least one voter is required');
+  if (after.size < next.length) problems.push('a voter is listed twice');
+  if (next.length > VOTERS_MAX + 1) problems.push(`at most ${VOTERS_MAX} voters are allowed`);
   for (const voter of added) {
     if (!members.some(({ node, store }) => node === voter.node && store === voter.store)) {
       problems.push(`${voter.node} with store ${voter.store} is not a member`);

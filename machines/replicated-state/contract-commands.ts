@@ -1,6 +1,7 @@
 /**
- * Applies and checks the commands that change the contract. Pure helper functions for
- * `apply-command.ts`; `machines/consensus/contract.ts` explains the steps of a change.
+ * Validates and applies the commands that change the cluster configuration (`contract`). Pure
+ * helper functions for `apply-command.ts`. `machines/consensus/contract.ts` describes the phases of
+ * a change.
  */
 import { pathText } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -20,7 +21,10 @@ type Ready = Extract<Command, { kind: 'contract.ready' }>;
 type Switch = Extract<Command, { kind: 'contract.switch' }>;
 type Withdraw = Extract<Command, { kind: 'contract.withdraw' }>;
 
-/** Why `command` must not be applied to `state`; empty if it may be. */
+/**
+ * Returns the reasons why a configuration command cannot be applied to `state`, or an empty list if
+ * it is valid.
+ */
 export const contractProblems = (state: State, command: Contractual): string[] => {
   switch (command.kind) {
     case 'contract.prepare':
@@ -34,7 +38,7 @@ export const contractProblems = (state: State, command: Contractual): string[] =
   }
 };
 
-/** The state after `command`. */
+/** Returns the state after applying a valid configuration command. */
 export const changeContract = (state: State, command: Contractual): State => {
   switch (command.kind) {
     case 'contract.prepare':
@@ -50,11 +54,16 @@ export const changeContract = (state: State, command: Contractual): State => {
 
 const isSame = (a: Timing, b: Timing): boolean => digestOf(a) === digestOf(b);
 
-/** Why `from` is not the contract in force; empty if it is. */
+/**
+ * Checks that `from` is the active cluster configuration. Returns an error that lists the
+ * differences, or an empty list.
+ */
 export const notInForce = (inForce: Timing, from: Timing): string[] =>
   isSame(inForce, from)
     ? []
-    : [`the district runs by another contract: ${changesBetween(from, inForce).join(', ')}`];
+    : [
+        `the district uses a different cluster configuration: ${changesBetween(from, inForce).join(', ')}`,
+      ];
 
 const prepareProblems = ({ contract }: State, { from, to }: Prepare): string[] => {
   const problems = changeProblems(from, to).map(
@@ -65,12 +74,15 @@ const prepareProblems = ({ contract }: State, { from, to }: Prepare): string[] =
   problems.push(...notInForce(timing, from));
   if (next && !isSame(next.timing, to)) {
     const changes = changesBetween(timing, next.timing).join(', ');
-    problems.push(`another change is half-way: ${changes}`);
+    problems.push(`another configuration change is in progress: ${changes}`);
   }
   return problems;
 };
 
-/** A repeated command is the same change, and keeps the members that are ready for it. */
+/**
+ * Starts a configuration change. A duplicate command has no effect, so members that are already
+ * ready stay ready.
+ */
 const prepare = (state: State, { from, to }: Prepare): State => {
   const { version = 0, former = [], longest = from, next } = state.contract ?? {};
   if (next) return state;
@@ -87,9 +99,12 @@ const prepare = (state: State, { from, to }: Prepare): State => {
 const nextProblems = ({ contract }: State, next: string): string[] =>
   contract?.next && digestOf(contract.next.timing) === next
     ? []
-    : ['no such change of the contract is half-way'];
+    : ['no such configuration change is in progress'];
 
-/** The members whose present store has not been reported ready. */
+/**
+ * Returns the members that have not reported readiness for the pending configuration with their
+ * current store.
+ */
 export const unreadyOf = ({ members, contract }: State): string[] =>
   members
     .filter(
@@ -112,12 +127,12 @@ const ready = (state: State, { node, store }: Ready): State => {
   return { ...state, contract: { ...contract, next: { ...contract.next, ready: all } } };
 };
 
-/** A member that is not ready must be named as absent. */
+/** Validates a configuration switch. Every member that is not ready must be listed as absent. */
 const switchProblems = (state: State, { next, absent }: Switch): string[] => {
   const problems = nextProblems(state, next);
   if (problems.length > 0) return problems;
   const passedOver = unreadyOf(state).filter((node) => !absent.includes(node));
-  return passedOver.map((node) => `${node} is not known to be ready`);
+  return passedOver.map((node) => `${node} has not reported that it is ready`);
 };
 
 const switchOver = (state: State): State => {

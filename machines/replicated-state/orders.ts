@@ -1,4 +1,7 @@
-/** Applies and checks orders (`protocol/cluster/orders.ts`). Pure helpers for `apply-command.ts`. */
+/**
+ * Validates and applies operator orders (`protocol/cluster/orders.ts`). Pure helper functions for
+ * `apply-command.ts`.
+ */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import {
   ORDERS_MAX,
@@ -14,14 +17,14 @@ type End = Extract<Command, { kind: 'order.end' }>;
 const LAMP_ORDERS: readonly OrderKind[] = ['flash', 'dark', 'stage'];
 const FORCED: readonly OrderKind[] = ['sensor', 'input', 'output'];
 
-/** Whether the order decides what all lamps of the intersection show. */
+/** True if the operator order controls all lamps of the intersection. */
 export const isLampOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   LAMP_ORDERS.includes(order);
 
-/** Whether the order puts the word of people in the place of hardware. */
+/** True if the operator order forces the value of a sensor, an input or an output. */
 export const isForced = ({ order }: Pick<Order, 'order'>): boolean => FORCED.includes(order);
 
-/** Whether a new order takes the place of one that stands. */
+/** True if a new operator order replaces an active one. */
 const replaces = (next: Order, former: Order): boolean => {
   if (next.intersection !== former.intersection) return false;
   if (isLampOrder(next)) return isLampOrder(former);
@@ -34,7 +37,10 @@ const isEnded = ({ intersection, order, of, untilMs }: End, standing: Order): bo
   (of === undefined || standing.of === of) &&
   (untilMs === undefined || standing.untilMs === untilMs);
 
-/** Without orders the field is left out, so that the state equals one that never had any. */
+/**
+ * Sets the operator orders. An empty list is omitted, so that the state equals a state that never
+ * had orders.
+ */
 export const withOrders = (state: State, standing: readonly Order[]): State => {
   const { orders: _, ...rest } = state;
   return standing.length > 0 ? { ...rest, orders: [...standing] } : rest;
@@ -43,7 +49,7 @@ export const withOrders = (state: State, standing: readonly Order[]): State => {
 export const giveOrder = (state: State, { kind: _, ...order }: Give): State => {
   const { orders = [] } = state;
   const former = orders.find((one) => replaces(order, one));
-  // Who has left the signals need not do it again.
+  // Nodes that have already left normal signal operation do not need to confirm that again.
   const ready = orderedLamps([order]) && former?.ready && { ready: former.ready };
   return withOrders(state, [...orders.filter((one) => one !== former), { ...order, ...ready }]);
 };
@@ -57,9 +63,9 @@ export const endOrders = (state: State, command: End): State =>
 export const endProblems = ({ orders = [] }: State, command: End): string[] =>
   orders.some((standing) => isEnded(command, standing))
     ? []
-    : [`no ${command.order ?? 'order'} stands at ${command.intersection}`];
+    : [`no active ${command.order ?? 'operator'} order at ${command.intersection}`];
 
-/** Why an order cannot be given at an intersection that exists. */
+/** Returns the reasons why an operator order is invalid for an existing intersection. */
 export const giveProblems = (
   { orders = [] }: State,
   { intersection, order, of, on, value, untilMs }: Give,
@@ -67,7 +73,7 @@ export const giveProblems = (
 ): string[] => {
   const problems: string[] = [];
   const known = (what: string, ids: readonly string[]) => {
-    if (of === undefined) problems.push(`name the ${what}: ${ids.join(', ')}`);
+    if (of === undefined) problems.push(`specify the ${what}: ${ids.join(', ')}`);
     else if (!ids.includes(of)) {
       problems.push(`no ${what} ${of} at ${intersection}; it has ${ids.join(', ')}`);
     }
@@ -85,14 +91,15 @@ export const giveProblems = (
     );
   }
   if (isForced({ order })) {
-    if (of === undefined) problems.push(`name the ${order}`);
-    if (on === undefined) problems.push('say whether it is forced on or off');
-    if (untilMs === undefined) problems.push('what is forced needs an end');
+    if (of === undefined) problems.push(`specify the ${order} to force`);
+    if (on === undefined) problems.push('specify whether to force the value on or off');
+    if (untilMs === undefined) problems.push('a forced value requires an end time');
   }
   if (order === 'sensitivity' && (of === undefined || value === undefined)) {
-    problems.push('name the sensor and how sensitive it is to be');
+    problems.push('specify the sensor and its sensitivity');
   }
   const here = orders.filter((standing) => standing.intersection === intersection);
-  if (here.length >= ORDERS_MAX) problems.push(`${ORDERS_MAX} orders stand there already`);
+  if (here.length >= ORDERS_MAX)
+    problems.push(`the intersection already has the maximum of ${ORDERS_MAX} active orders`);
   return problems;
 };

@@ -1,17 +1,20 @@
 /**
- * Applies and checks the rests of shared intersections. Pure helper functions for `apply-command.ts`.
- * A rest is an interval in which no group has a steady signal, because people ordered yellow flash or
- * dark lamps: the signs count.
+ * Validates and applies the flash intervals (`right.rest`) of shared intersections. Pure helper
+ * functions for `apply-command.ts`. During a flash interval, an operator has ordered yellow flash
+ * or dark lamps. No signal group has a steady signal, so the road signs apply.
  *
- * It is a right of way of all groups together (`right-of-way.ts`), and conflicts with every green, also
- * of its own group. So all that keeps two greens apart also keeps a flashing cabinet apart from a
- * cabinet with greens: clock bounds, horizons, and what a cut-off holder may believe. On top of it,
- * every node of the intersection has to be present and to have confirmed that its lamp driver has left
- * the signals. A majority is enough for a green, but drivers who see amber flash at one cabinet must
- * not meet signals at another.
+ * A flash interval is a right of way for all signal groups together (`right-of-way.ts`). It
+ * conflicts with every green, including greens of the same signal group. The rules that separate
+ * two greens (clock bounds, horizons and the irrevocability of rights) therefore also prevent one
+ * cabinet from flashing while another shows green.
  *
- * Rejected: a mode that each node enters when it learns of the order, because a node that is cut off
- * would go on with its greens.
+ * In addition, every node of the intersection must be present and must have confirmed that its lamp
+ * driver has left normal signal operation. A majority is sufficient for a green but not for
+ * flashing: motorists who see flashing amber from one cabinet must not meet traffic that follows
+ * steady signals from another.
+ *
+ * Rejected alternative: a mode that each node enters when it receives the order. A partitioned node
+ * would continue to show its greens.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -24,14 +27,17 @@ import { clearOf, isEmpty, newestOf, rightOf, withRight } from './right-of-way.t
 type Rest = Extract<Command, { kind: 'right.rest' }>;
 type Ready = Extract<Command, { kind: 'order.ready' }>;
 
-/** The order for flashing or dark lamps that stands at an intersection. */
+/** Returns the active flashing or dark override at an intersection, if any. */
 export const restOrderAt = ({ orders = [] }: State, intersection: string): Order | undefined =>
   orders.find((one) => one.intersection === intersection && orderedLamps([one]) !== undefined);
 
 const entryOf = ({ entered = [] }: State, node: string) =>
   entered.find((one) => one.node === node)?.incarnation;
 
-/** Whether the lamp driver of a node has left the signals, as far as its present incarnation said. */
+/**
+ * True if the node's current incarnation has confirmed that its lamp driver has left normal signal
+ * operation.
+ */
 export const isReadyToRest = (state: State, intersection: string, node: string): boolean =>
   restOrderAt(state, intersection)?.ready?.some(
     (one) => one.node === node && one.incarnation === entryOf(state, node),
@@ -42,8 +48,10 @@ export const readyProblems = (
   { intersection, node, incarnation }: Ready,
 ): string[] => {
   if (!restOrderAt(state, intersection))
-    return [`nothing is ordered for the lamps of ${intersection}`];
-  return entryOf(state, node) === incarnation ? [] : [`${node} has not entered in this life`];
+    return [`no flashing or dark order is active at ${intersection}`];
+  return entryOf(state, node) === incarnation
+    ? []
+    : [`this incarnation of ${node} is not registered`];
 };
 
 export const noteReady = (state: State, { intersection, node, incarnation }: Ready): State => {
@@ -56,7 +64,10 @@ export const noteReady = (state: State, { intersection, node, incarnation }: Rea
   };
 };
 
-/** The rest of the newest timescale that can be extended. */
+/**
+ * Returns the flash interval on the newest timescale that has not ended yet and can therefore be
+ * extended.
+ */
 export const presentRest = (
   state: State,
   intersection: string,
@@ -66,7 +77,10 @@ export const presentRest = (
     ({ byOrder, term, untilMs }) => byOrder && term === newestOf(state)?.term && untilMs > nowMs,
   );
 
-/** From when nobody can have a green, or its amber or clearance, any more. */
+/**
+ * Returns the earliest time at which every granted green, including its amber and red clearance,
+ * has definitely ended.
+ */
 export const greensClearMs = (state: State, intersection: string): number =>
   Math.max(
     Number.NEGATIVE_INFINITY,
@@ -84,22 +98,29 @@ export const restProblems = (
   const newest = newestOf(state);
   if (!place || !isShared(place)) return [`no shared intersection ${command.intersection}`];
   if (term !== newest?.term) return [`timescale ${term} is not the newest`];
-  if (nowMs < newest.startMs) return [`is of ${nowMs} ms, before its timescale was opened`];
+  if (nowMs < newest.startMs)
+    return [`the grant time ${nowMs} ms is before the start of its timescale`];
   const problems: string[] = [];
   for (const node of nodesOf(place)) {
     const sinceMs =
       present.find((known) => known.node === node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
-    if (!isReadyToRest(state, place.id, node)) problems.push(`${node} has not left its signals`);
+    if (!isReadyToRest(state, place.id, node))
+      problems.push(`${node} has not left normal signal operation`);
     if (untilMs > Math.min(sinceMs, nowMs) + newest.horizonMs) {
-      problems.push(`${untilMs} ms is later than ${node} is known to be here for`);
+      problems.push(
+        `the end time ${untilMs} ms is more than one horizon after ${node} was last known to be present`,
+      );
     }
   }
   const own = presentRest(state, place.id, nowMs);
   const isExtended = own?.fromMs === fromMs && untilMs >= own.untilMs;
-  if (!isExtended && fromMs < nowMs) problems.push('begins before it is granted');
-  // Greens may have been granted after a rest that seemed to be the last one.
-  if (fromMs < greensClearMs(state, place.id)) problems.push('is too close to a green');
-  if (untilMs <= fromMs) problems.push('ends before it begins');
+  if (!isExtended && fromMs < nowMs)
+    problems.push('the flash interval starts before the grant time');
+  // Check extensions too, because greens may have been granted after the flash interval that is
+  // being extended.
+  if (fromMs < greensClearMs(state, place.id))
+    problems.push('the flash interval is too close to a green');
+  if (untilMs <= fromMs) problems.push('the flash interval must end after it starts');
   return problems;
 };
 

@@ -1,42 +1,45 @@
 /**
- * Applies and checks the commands about rights of way. Pure helper functions for
- * `apply-command.ts`. A right of way is an interval on a timescale in which a signal group of a
- * shared intersection may be lit, with green, amber and red clearance.
+ * Validates and applies the commands for rights of way. Pure helper functions for
+ * `apply-command.ts`. A right of way is an interval on a timescale during which a signal group of a
+ * shared intersection may be lit. It includes the green, the amber and the red clearance.
  *
- * Why two conflicting groups are never lit together. Let `a` and `b` be rights of conflicting
- * groups of one intersection, both committed, and `b` the one that was committed later.
- * - A holder lights its group only between its own estimates of `fromMs` and `untilMs`, and only
- *   while that estimate is within `clockBoundMs` of the timescale. So on the ideal clock of the
- *   timescale, `a` is dark from `clockBoundMs` after its end, and `b` is dark until `clockBoundMs`
- *   before its start. The two intervals are at least both bounds apart.
- * - Timescales are the clocks of leaders, which drift. A leader that opens one states how far it
- *   may be from an earlier one; bounds add up along the chain and grow with drift. Where no
- *   relation is known, the horizon counts: every right in the log was proposed before the new
- *   timescale was opened, and ends within one horizon of its proposal.
- * - A right is final: it may be extended, or its holder may release the rest of it, but nobody else
- *   can take it. So whatever a cut-off, paused or late holder believes about its own rights is
- *   true, and it needs neither leader nor majority to use them. It learns from the log what its
- *   former incarnations released: a release counts only while `entered` has the holder's
- *   incarnation, and a holder shows red until it has applied its own entry.
- * - A release names its right by `fromMs`, and a released right is never extended, so a repeated
- *   release does nothing.
- * - Two clusters of one district never both serve an intersection: a grant needs a majority of the
- *   intersection's nodes, each of them known to have been in this cluster within the horizon before
- *   the end of the grant; and a node that comes to another cluster does not count there for one
+ * Safety: two conflicting signal groups are never lit together. Let `a` and `b` be committed rights
+ * of conflicting signal groups at one intersection, with `b` committed later.
+ * - A holder lights its signal group only between its own estimates of `fromMs` and `untilMs`, and
+ *   only while the error of those estimates is within `clockBoundMs`. On the timescale's ideal
+ *   clock, `a` is therefore unlit from `clockBoundMs` after its end, and `b` is unlit until
+ *   `clockBoundMs` before its start. The two intervals are separated by at least the sum of both
+ *   bounds.
+ * - A timescale is a leader's clock, so timescales drift. A leader that opens a timescale records a
+ *   bound on its difference from an earlier one. These bounds are summed along the chain of
+ *   timescales and grow with drift. If no bound is known, the horizon applies: every right in the
+ *   log was proposed before the new timescale was opened, and ends within one horizon of its
+ *   proposal.
+ * - A right is irrevocable. It may be extended, and its holder may release the remainder, but no
+ *   other node can revoke it. A holder's view of its own rights is therefore correct even if the
+ *   holder is partitioned, paused or lagging, and it needs neither a leader nor a majority to use
+ *   them. The holder learns from the log what its earlier incarnations released: a release is valid
+ *   only while its incarnation is the one registered in `entered`, and a holder shows red until it
+ *   has applied its own registration.
+ * - A release identifies its right by `fromMs`, and a released right is never extended, so a
+ *   duplicate release has no effect.
+ * - Two clusters of one district never both serve an intersection. A grant requires a majority of
+ *   the intersection's nodes, each known to have been in this cluster at most one horizon before
+ *   the grant ends. A node that joins another cluster does not count as present there for one
  *   horizon.
  *
- * Rejected:
- * - a token or a lock that is held until it is released, because a holder that hangs never releases
- *   it;
- * - a request for each green when it is due, because then every lamp waits for a majority;
- * - converting intervals to the next leader's timescale, by an offset that nobody knows exactly;
- * - intervals in time of day, which may be wrong on any host;
- * - reading bound, horizon and drift from the contract of the node that judges, because under two
- *   contracts one right would be judged differently: each timescale carries those that it was
- *   opened with;
- * - a leader that withdraws rights, because the message to the holder may be lost;
- * - keeping releases on the holder's disk, which may be lost, and which knows nothing of messages
- *   that are still on their way.
+ * Rejected alternatives:
+ * - A token or lock that is held until released. A holder that hangs would never release it.
+ * - Requesting each green when it is due. Every lamp change would have to wait for a majority.
+ * - Converting intervals to the next leader's timescale. The offset between timescales is never
+ *   known exactly.
+ * - Intervals in wall-clock time. The wall clock may be wrong on any host.
+ * - Reading the clock bound, horizon and drift from the validating node's cluster configuration.
+ *   Two configurations would evaluate the same right differently, so each timescale records the
+ *   values that it was opened with.
+ * - Revocation by the leader. The message to the holder may be lost.
+ * - Storing releases on the holder's disk. The disk may be lost, and it does not account for
+ *   messages that are still in flight.
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -59,14 +62,14 @@ type Enter = Extract<Command, { kind: 'right.enter' }>;
 type GrantRights = Extract<Command, { kind: 'right.grant' }>;
 type Release = Extract<Command, { kind: 'right.release' }>;
 
-/** How far two clocks may drift apart in `ms`, if each gains or loses `driftPpm`. */
+/** Returns the maximum divergence of two clocks over `ms`, if each drifts by at most `driftPpm`. */
 export const driftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
-/** The timescale on which rights are granted: the last one opened. */
+/** Returns the most recently opened timescale, which is the one on which rights are granted. */
 export const newestOf = ({ timescales = [] }: State): Timescale | undefined => timescales.at(-1);
 
-/** The node that controls a signal group. */
+/** Returns the node that controls a signal group. */
 const holderOf = (intersection: Intersection | undefined, group: string): string =>
   intersection?.nodes?.[group] ?? '';
 
@@ -76,7 +79,10 @@ const intersectionOf = ({ members }: State, id: string): Intersection | undefine
 export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefined =>
   rights.find(({ intersection }) => intersection === id);
 
-/** The earliest instant of the newest timescale at which `interval` is certainly over. */
+/**
+ * Returns the earliest time on the newest timescale at which a conflicting right may start after
+ * `interval`, allowing for clock bounds and drift.
+ */
 export const clearOf = (state: State, interval: Pick<Interval, 'term' | 'untilMs'>): number => {
   const newest = newestOf(state);
   const own = state.timescales?.find(({ term }) => term === interval.term);
@@ -92,27 +98,27 @@ export const clearOf = (state: State, interval: Pick<Interval, 'term' | 'untilMs
 };
 
 /**
- * The most that one clock may show while another shows `ms`: (1 + δ) / (1 − δ) ≤ 1 + 3 δ, for δ up
- * to 1/3.
+ * Returns the maximum time that one clock can measure while another measures `ms`. Uses (1 + δ) /
+ * (1 − δ) ≤ 1 + 3 δ, which holds for δ ≤ 1/3.
  */
 const longestMs = (ms: number, driftPpm: number): number => ms + driftMs(ms, 1.5 * driftPpm);
 
 /**
- * How long a node that comes to a cluster waits, by its own clock, before it counts there. By then
- * everything that was granted in its former cluster, as long as it was known there, has ended, and
- * its lamps are dark.
+ * Returns how long a node must wait after joining a cluster, by its own clock, before it counts as
+ * present. By then, every right that relied on its presence in a previous cluster has ended and is
+ * unlit.
  */
 export const settlingMs = (
   timing: Pick<Timing, 'rightHorizonMs' | 'clockBoundMsMax' | 'clockDriftPpmMax'>,
 ): number => longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
-/** Whether nothing is left of a right, because it was released before it began. */
+/** True if a right has zero length, because it was released before it started. */
 export const isEmpty = ({ fromMs, untilMs }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean =>
   untilMs <= fromMs;
 
 /**
- * Gives the test whether two rights may overlap: their groups do not conflict in the way in which
- * each is lit.
+ * Returns a predicate that checks whether two rights may overlap. They may overlap if their signal
+ * groups do not conflict, taking into account whether each green is protected or permissive.
  */
 export const isCompatible = (
   intersection: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
@@ -136,14 +142,19 @@ export const openProblems = (state: State, opening: Open): string[] => {
   const newest = newestOf(state);
   const problems: string[] = [];
   const { timing } = state.contract ?? {};
-  // A leader that has not applied the change of the contract yet proposes again when it has.
+  // A leader that has not applied a configuration change yet is rejected, and proposes again once
+  // it has applied the change.
   const isInForce =
     !timing ||
     (opening.horizonMs === timing.rightHorizonMs &&
       opening.clockBoundMs === timing.clockBoundMsMax &&
       opening.driftPpm === timing.clockDriftPpmMax);
-  if (!isInForce) problems.push('horizon, bound and drift are not those of the contract in force');
-  if (newest && term <= newest.term) problems.push(`timescale ${newest.term} is newer`);
+  if (!isInForce)
+    problems.push(
+      'the horizon, clock bound or drift differs from the active cluster configuration',
+    );
+  if (newest && term <= newest.term)
+    problems.push(`timescale ${term} is not newer than timescale ${newest.term}`);
   if (to && !state.timescales?.some((known) => known.term === to.term)) {
     problems.push(`no timescale ${to.term}`);
   }
@@ -169,9 +180,10 @@ export const openTimescale = (state: State, { kind: _, to, ...opened }: Open): S
 export const enterProblems = (state: State, { node, incarnation }: Enter): string[] => {
   const intersection = state.members.find((member) => member.node === node)?.intersection;
   const known = state.entered?.find((entered) => entered.node === node);
-  if (!intersection || !isShared(intersection)) return [`${node} shares no intersection`];
+  if (!intersection || !isShared(intersection))
+    return [`${node} does not serve a shared intersection`];
   if (known && known.incarnation > incarnation) {
-    return [`${node} has entered in a later life (${known.incarnation})`];
+    return [`a newer incarnation of ${node} is already registered (${known.incarnation})`];
   }
   return [];
 };
@@ -190,16 +202,20 @@ export const grantProblems = (state: State, command: GrantRights): string[] => {
     return [`no shared intersection ${command.intersection}`];
   }
   if (term !== newest?.term) return [`timescale ${term} is not the newest`];
-  if (nowMs < newest.startMs) return [`is of ${nowMs} ms, before its timescale was opened`];
+  if (nowMs < newest.startMs)
+    return [`the grant time ${nowMs} ms is before the start of its timescale`];
   const problems: string[] = [];
   if (orderedLamps(state.orders?.filter((one) => one.intersection === intersection.id) ?? [])) {
-    problems.push(`${intersection.id} has no signals, by order`);
+    problems.push(`a flashing or dark order is active at ${intersection.id}`);
   }
   const endMs = Math.max(...grants.map(({ untilMs }) => untilMs));
   const nodes = nodesOf(intersection);
   const reached = presentUntilMs(state, command, nodes) + newest.horizonMs;
   if (endMs > reached) {
-    problems.push(`${endMs} ms is later than most of ${nodes.join(', ')} are known to be here for`);
+    problems.push(
+      `the end time ${endMs} ms is more than one horizon after ` +
+        `a majority of ${nodes.join(', ')} was last known to be present`,
+    );
   }
   for (const grant of grants)
     problems.push(...singleGrantProblems(state, command, { intersection, grant }));
@@ -215,7 +231,10 @@ export const grantProblems = (state: State, command: GrantRights): string[] => {
   return problems;
 };
 
-/** Until when, at least, a majority of the intersection's nodes were in this cluster. */
+/**
+ * Returns the latest time at which a majority of the intersection's nodes is known to have been in
+ * this cluster.
+ */
 const presentUntilMs = (state: State, { present, nowMs }: GrantRights, nodes: string[]): number => {
   const since = nodes.map((node) => {
     const isHere =
@@ -244,21 +263,25 @@ const singleGrantProblems = (
     (known) => known.group === group && known.term === term && !known.byOrder,
   );
   const extended = own.find((known) => known.fromMs === fromMs);
-  if (untilMs <= fromMs) problems.push(`${group}: ends before it begins`);
+  if (untilMs <= fromMs) problems.push(`${group}: the right of way must end after it starts`);
   if (extended) {
-    if (extended.released) problems.push(`${group}: was given up`);
+    if (extended.released) problems.push(`${group}: cannot extend a released right of way`);
     if (extended.node !== holderOf(intersection, group)) {
-      problems.push(`${group}: is ${extended.node}'s`);
+      problems.push(`${group}: the right of way is held by ${extended.node}`);
     }
-    // Otherwise it could extend over rights of others that have come and gone since.
-    if (extended.untilMs < nowMs) problems.push(`${group}: has ended`);
-    if (untilMs < extended.untilMs) problems.push(`${group}: would be shortened`);
-    if (grant.permissive !== extended.permissive) problems.push(`${group}: would be lit otherwise`);
+    // An expired right must not be extended, because it could then overlap other rights that have
+    // since been granted and pruned.
+    if (extended.untilMs < nowMs)
+      problems.push(`${group}: cannot extend a right of way that has ended`);
+    if (untilMs < extended.untilMs)
+      problems.push(`${group}: an extension cannot shorten a right of way`);
+    if (grant.permissive !== extended.permissive)
+      problems.push(`${group}: an extension cannot switch between protected and permissive green`);
   } else {
-    if (fromMs < nowMs) problems.push(`${group}: begins before it is granted`);
+    if (fromMs < nowMs) problems.push(`${group}: the right of way starts before the grant time`);
     const others = own.filter((known) => !isEmpty(known));
     if (others.some((known) => fromMs < known.untilMs && known.fromMs < untilMs)) {
-      problems.push(`${group}: overlaps another of its rights`);
+      problems.push(`${group}: the right of way overlaps another right of the same signal group`);
     }
   }
   const isTogether = isCompatible(intersection);
@@ -267,7 +290,9 @@ const singleGrantProblems = (
     if (isEmpty(other) || isTogether(grant, other)) continue;
     const isApart = other.term === term && areApart(grant, other, gapMs);
     if (!isApart && fromMs < clearOf(state, other)) {
-      problems.push(`${group}: is too close to the right of ${other.group}`);
+      problems.push(
+        `${group}: the right of way is too close to the conflicting right of ${other.group}`,
+      );
     }
   }
   return problems;
@@ -302,11 +327,11 @@ export const withRight = (state: State, right: RightOfWay): State => {
 export const releaseProblems = (state: State, command: Release): string[] => {
   const { node, incarnation, group } = command;
   const life = state.entered?.find((entered) => entered.node === node)?.incarnation;
-  if (life !== incarnation) return [`${node} has not entered in this life`];
+  if (life !== incarnation) return [`this incarnation of ${node} is not registered`];
   const intervals = rightOf(state, command.intersection)?.intervals;
   const named = intervals?.find((known) => isNamed(known, command));
   const holder = named?.node ?? holderOf(intersectionOf(state, command.intersection), group);
-  return holder === node ? [] : [`${group} is not ${node}'s`];
+  return holder === node ? [] : [`${node} is not the holder of signal group ${group}`];
 };
 
 const isNamed = (known: Interval, { group, term, fromMs }: Release): boolean =>
@@ -327,8 +352,9 @@ const cut = ({ fromMs, untilMs }: Interval, atMs: number): number =>
   Math.max(fromMs, Math.min(untilMs, atMs));
 
 /**
- * The entered nodes without one that was dismissed. A node that holds rights is kept: otherwise an
- * earlier incarnation of it could enter again and release what the later one is using.
+ * Returns the registrations without a dismissed node. The registration is retained if the node
+ * holds rights. Otherwise, an earlier incarnation could register again and release a right that the
+ * newer incarnation is using.
  */
 export const enteredWithout = ({ entered, rights }: State, gone: string): Entered[] | undefined => {
   const isHolder = rights?.some(({ intervals }) => intervals.some(({ node }) => node === gone));

@@ -1,6 +1,6 @@
 /**
- * The inputs of a cabinet at a shared intersection: which are active, and which of them the cluster
- * has agreed on. Pure helper functions for `demand.ts`.
+ * Tracks the inputs of a cabinet at a shared intersection: which inputs are active, and which of
+ * them the cluster has committed. Pure helper functions for `demand.ts`.
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -10,17 +10,23 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withoutKey } from '../collections/immutable-map.ts';
 
-/** How often a preempt input is proposed again while it is active. In milliseconds. */
+/** Interval at which the preemption for an active preempt input is renewed. */
 const RENEW_MS = 20_000;
 
 export interface Inputs {
-  /** Groups with a pedestrian call, sorted. */
+  /** The signal groups with a pedestrian call, sorted. */
   readonly calls: readonly string[];
-  /** Groups with an active preempt input, and from when on it is to be proposed. */
+  /**
+   * Maps each signal group with an active preempt input to the time at which its preemption is next
+   * proposed.
+   */
   readonly inputs: Readonly<Record<string, number>>;
-  /** Groups whose input has ended while its call still stands in the log. */
+  /**
+   * The signal groups whose preempt input has ended while their preemption is still active in the
+   * log.
+   */
   readonly over: readonly string[];
-  /** What the lamp driver reports. */
+  /** The lamp state that the lamp driver last reported. */
   readonly shown: Lamps | null;
 }
 
@@ -33,17 +39,23 @@ interface Place extends Inputs {
 const isOwn = ({ id, intersection }: Place, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
-/** There is one call for each group, whichever node proposes it. */
+/**
+ * Returns the id of a signal group's local preemption. The id is the same regardless of which node
+ * proposes the preemption.
+ */
 export const callId = ({ intersection }: Pick<Place, 'intersection'>, group: string): string => {
   const id = `local:${intersection?.id}/${group}`;
   return id.length <= 64 ? id : digestOf([id]);
 };
 
-/** Nodes that do not command the group wait for the one that does. */
+/**
+ * Returns the delay before this node proposes a preemption. Other nodes wait so that the node that
+ * controls the signal group proposes first.
+ */
 const waitMs = (place: Place, group: string): number =>
   isOwn(place, group) ? 0 : 2 * place.timing.retryMs;
 
-/** The change that an input makes. */
+/** Returns the context update for a change of a cabinet input. */
 export const withInput = (place: Place, event: FactAs<'lamps.input'>): Partial<Inputs> => {
   const { input, group, active, at } = event;
   const { intersection, calls, inputs, over, shown } = place;
@@ -59,7 +71,7 @@ export const withInput = (place: Place, event: FactAs<'lamps.input'>): Partial<I
   return { inputs: { ...inputs, [group]: dueMs }, over: over.filter((one) => one !== group) };
 };
 
-/** The change that a command of the log makes. */
+/** Returns the context update for a committed command. */
 export const withCommand = (place: Place, event: FactAs<'replica.committed'>): Partial<Inputs> => {
   const { command, at } = event;
   const { inputs, over, calls } = place;
@@ -73,7 +85,8 @@ export const withCommand = (place: Place, event: FactAs<'replica.committed'>): P
       return { over: over.filter((group) => callId(place, group) !== command.id) };
     case 'right.grant': {
       if (command.intersection !== place.intersection?.id) return {};
-      // This node may not see lamps of other nodes, so a grant counts as served.
+      // This node may be unable to observe other nodes' lamps, so a call for their signal group
+      // counts as served once it is granted.
       const granted = command.grants.map(({ group }) => group);
       const isDone = (group: string) => granted.includes(group) && !isOwn(place, group);
       return { calls: calls.filter((group) => !isDone(group)) };

@@ -1,26 +1,27 @@
 /**
- * Reports the demand at the cabinet of a node that shares an intersection: what its inputs ask for,
- * and whether its lamps can be lit at all. A node that serves a whole intersection does not need
- * this (`phases.ts`).
+ * Reports the demand at the cabinet of a node that shares an intersection: the requests from its
+ * inputs, and whether its lamps are available. A node that serves a whole intersection uses
+ * `phases.ts` instead.
  *
- * - *Pedestrian calls, and lamps that cannot be lit,* are sent to the leader, which keeps the
- * schedule. They are repeated while they last, because the leader forgets what is not repeated.
- * They are not in the log: a call that is lost with its leader is sent to the next one, and a stage
- * that was granted in vain costs time, never safety. *Not taken:* a log entry for each press, which
- * a majority would write and nobody read; an entry for lamps that cannot be lit, which would
- * outlive its truth.
- * - *A preempt input* (rail, fire) is proposed as a preemption of the district. Without a commit it
- * could achieve nothing, because other nodes light the conflicting greens in cabinets that this
- * node cannot reach. So it is best effort: it needs a leader and a majority. Where that is not
- * enough (rail), one node has to serve the whole intersection. The call goes before all calls that
- * do not come from a cabinet. It is renewed while the input is active, so it runs out within a
- * minute after its node dies.
+ * - *Pedestrian calls and unavailable lamps* are reported to the leader, which maintains the
+ *   schedule. A report is repeated while it applies, because the leader expires old reports.
+ *   Reports are not written to the log: a call that is lost in a leader change is resent to the
+ *   next leader, and an unnecessary stage wastes time but is never unsafe.
+ * - *A preempt input* (rail, fire) is proposed as a preemption through the log. It can have no
+ *   effect until it is committed, because the conflicting greens are in other nodes' cabinets,
+ *   which this node cannot control. It is therefore best effort, and requires a leader and a
+ *   majority. Where that is insufficient (rail), a single node must serve the whole intersection.
+ *   The preemption takes precedence over all calls that do not come from a cabinet. It is renewed
+ *   while the input is active, so it expires within a minute if its node fails.
  *
- * All nodes at one cabinet receive its inputs. The node that commands the group acts first, and the
- * others only if that had no effect.
+ * All nodes at a cabinet receive its inputs. The node that controls the signal group acts first,
+ * and the other nodes act only if that had no effect.
  *
- * Rejected: ignoring a preempt input at a shared intersection. Whoever wires the contact of a fire
- * station wants what is possible, and wants to know what that is.
+ * Rejected alternatives:
+ * - A log entry for each button press. A majority would have to write entries that are never read.
+ * - A log entry for unavailable lamps. The entry would remain after it had become stale.
+ * - Ignoring preempt inputs at a shared intersection. An installer who wires a fire station's
+ *   contact expects the best available service, and needs to know its limits.
  */
 import { assertEvent, assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
 import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
@@ -30,7 +31,7 @@ import type { Timing } from '../../protocol/district/timing.ts';
 import { sortedKeys } from '../collections/immutable-map.ts';
 import { callId, type Inputs, withCommand, withInput } from './cabinet-inputs.ts';
 
-/** How long an input preempts if it is not renewed. */
+/** Time after which the preemption for a preempt input expires unless it is renewed. */
 const FOR_S = 60;
 const CALL = 1;
 const CLEAR = 2;
@@ -55,14 +56,28 @@ const cannotLight = or([
   stateIn({ shared: { driver: 'refused' } }),
 ]);
 
+/**
+ * Reports the demand at a node's cabinet at a shared intersection. Sends pedestrian calls and lamp
+ * availability to the leader (`demand.tell`), and proposes a preemption for each active preempt
+ * input. Does nothing unless the node's intersection is shared.
+ *
+ * @example
+ * ```ts
+ * const [start] = initialTransition(demandMachine, { id: 'n1', timing, intersection });
+ * ```
+ */
 export const demandMachine = setup({
   types: {} as { input: DemandInput; context: Context; events: Events; emitted: Emitted },
   delays: {
     retry: ({ context }) => context.timing.retryMs,
-    /** The driver may have rejected a single sequence that came late; it accepts the next one. */
+    /**
+     * Grace period after a rejected lamp sequence. The driver may have rejected one late sequence,
+     * and may accept the next.
+     */
     doubt: ({ context }) => context.timing.heartbeatTimeoutMs,
     /**
-     * Then it is tried once more, because a node without a grant cannot show that its lamps work.
+     * Time after which the lamps count as available again, because a node without a grant cannot
+     * demonstrate that its lamps work.
      */
     probation: ({ context }) => context.timing.rightHorizonMs,
   },
@@ -80,7 +95,10 @@ export const demandMachine = setup({
       assertEvent(event, 'lamps.input');
       return withInput(context, event);
     }),
-    /** A cabinet that is gone reports no inputs. When it is back it reports all active ones. */
+    /**
+     * Ends all preempt inputs when the lamp driver disconnects. After reconnecting, the driver
+     * reports all active inputs again.
+     */
     dropInputs: assign(({ context: { inputs, over } }) => ({
       inputs: {},
       over: [...new Set([...over, ...sortedKeys(inputs)])].sort(),
@@ -95,7 +113,10 @@ export const demandMachine = setup({
       assertEvent(event, 'replica.committed');
       return withCommand(context, event);
     }),
-    /** The log has no call that could be cleared. */
+    /**
+     * Stops trying to clear ended preempt inputs once the log rejects the request because no such
+     * preemption exists.
+     */
     forgetOver: assign(({ event }) => {
       assertEvent(event, 'replica.answered');
       const isRefused =
@@ -142,7 +163,7 @@ export const demandMachine = setup({
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
   },
   states: {
-    /** One node serves the whole intersection, or this node serves none. */
+    /** The intersection is not shared, or this node serves no intersection. */
     alone: { always: { guard: 'isShared', target: 'shared' } },
     shared: {
       type: 'parallel',
@@ -160,7 +181,10 @@ export const demandMachine = setup({
         driver: {
           initial: 'absent',
           states: {
-            /** The driver may be back at once. */
+            /**
+             * Waits briefly before reporting the lamps as unavailable, because the driver may
+             * reconnect immediately.
+             */
             absent: { on: { 'lamps.ready': 'present' }, after: { retry: 'dark' } },
             dark: { on: { 'lamps.ready': 'present' } },
             present: { on: { 'lamps.lost': 'absent', 'lamps.refused': 'refusing' } },
@@ -168,7 +192,10 @@ export const demandMachine = setup({
               on: { 'lamps.lost': 'absent', 'lamps.accepted': 'present' },
               after: { doubt: 'refused' },
             },
-            /** For example, latched to flashing. */
+            /**
+             * The lamp driver keeps rejecting sequences, for example because it is latched to
+             * flashing.
+             */
             refused: {
               on: { 'lamps.lost': 'absent', 'lamps.accepted': 'present' },
               after: { probation: 'present' },
@@ -176,7 +203,8 @@ export const demandMachine = setup({
           },
         },
         /**
-         * Sends the demand to the leader while there is any, and once when there is none any more.
+         * Sends the demand to the leader periodically while there is demand, and once more when the
+         * demand ends.
          */
         words: {
           initial: 'none',

@@ -1,17 +1,18 @@
 /**
- * What pedestrians and transit vehicles change in the schedule of a shared intersection. Pure
- * helper functions for `next-grant.ts`.
+ * Adjusts the schedule of a shared intersection for pedestrians and transit vehicles. Pure helper
+ * functions for `next-grant.ts`.
  *
- * Rights of way that are granted are final. So a transit vehicle has priority only after the end of
- * what is granted: about a heartbeat timeout, two elections and a clearance later. From then on
- * greens of other groups keep half of what they have beyond their minimum, and the vehicle's own
- * green is longer, once. The plan's offset is kept. *Not taken:* making nodes give up half a green
- * for a bus, because everything granted after it would have to be given up and granted again, as
- * for a fire engine.
+ * Granted rights of way are irrevocable, so transit priority takes effect only after the rights
+ * that are already granted. These extend about one heartbeat timeout, two elections and one
+ * clearance ahead. From then on, the greens of other signal groups keep half of their time beyond
+ * the minimum, and the vehicle's own green is extended once. The plan's offset is preserved.
  *
- * A crossing that is served on call is left out of its stage until somebody calls, under a plan
- * too, because the stage keeps its time. If the call comes while the stage is still to come, or is
- * green for long enough, the crossing is added to it.
+ * A crossing that is served on call is omitted from its stage until a pedestrian calls. This also
+ * applies under a plan, because the stage keeps its duration. If the call arrives before the stage
+ * starts, or while enough green remains, the crossing is added to the stage.
+ *
+ * Rejected alternative: making nodes release half a green for a bus. Every later right would have
+ * to be released and granted again, as for an emergency vehicle.
  */
 
 import type { Grant, Interval, RightOfWay } from '../../protocol/cluster/right-of-way.ts';
@@ -34,13 +35,13 @@ import {
   usableGroups,
 } from './grant.ts';
 
-/** A transit vehicle on its way to the intersection. */
+/** A priority call from an approaching transit vehicle. */
 export interface TransitCall {
   readonly id: string;
   readonly group: string;
 }
 
-/** The groups that were called and have no green to come. */
+/** Returns the called signal groups that have no current or upcoming green. */
 export const unservedCalls = (
   { outlook, right }: GrantInput,
   calls: readonly string[],
@@ -52,11 +53,14 @@ export const unservedCalls = (
   return calls.filter((group) => !isComing(group));
 };
 
-/** Twice the clock bound: after that, no other right has to stay clear of one that has ended. */
+/** Returns the required separation between conflicting rights: twice the clock bound. */
 const boundsMs = ({ state }: GrantInput['outlook']): number =>
   2 * (newestOf(state)?.clockBoundMs ?? 0);
 
-/** When a green ends, given a transit vehicle; without one, as planned. */
+/**
+ * Returns the end time of a green, adjusted for transit priority. Without a transit call, returns
+ * the planned end.
+ */
 export const endWithPriority = (
   situation: ControllerState,
   { stage, fromMs, untilMs }: Green,
@@ -73,7 +77,7 @@ export const endWithPriority = (
   return Math.max(untilMs, Math.min(wishMs, fromMs + maxGreenMs(intersection, stage)));
 };
 
-/** The stage that was granted last, with the end that priority gives it. */
+/** Returns the last granted stage with its planned end adjusted for transit priority. */
 export const lastWithPriority = (
   situation: ControllerState,
   last: RightOfWay['last'],
@@ -86,14 +90,15 @@ export const lastWithPriority = (
     const untilMs = endWithPriority(situation, { stage, fromMs, untilMs: plannedMs }, transit);
     return { ...last, plannedMs: untilMs, call: transit.id };
   }
-  // The length is computed from the plan, because this runs repeatedly for the same green.
+  // Shorten from the plan's full length, not from the current end, because this code runs
+  // repeatedly for the same green.
   const fullMs = greenUntil(situation, stage, fromMs);
   const untilMs = endWithPriority(situation, { stage, fromMs, untilMs: fullMs }, transit);
   return { ...last, plannedMs: Math.max(greenUntilMs, Math.min(plannedMs, untilMs)) };
 };
 
 /**
- * Adds called pedestrian groups to the stage that was granted last, if its green lasts long enough.
+ * Adds called pedestrian signal groups to the last granted stage, if enough of its green remains.
  */
 export const admitPedestrians = (
   place: GrantInput,

@@ -1,7 +1,7 @@
 /**
- * The parts of a grant at a shared intersection: which groups can use it, when it is clear of all
- * conflicting rights, and how far it may reach. Pure helper functions for `next-grant.ts`, which
- * chooses what to grant.
+ * Building blocks for a grant at a shared intersection: which signal groups can use the grant, when
+ * it is clear of all conflicting rights, and how far it may extend. Pure helper functions for
+ * `next-grant.ts`, which decides what to grant.
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -19,39 +19,45 @@ import { clearOf, isCompatible, isEmpty } from '../replicated-state/right-of-way
 
 export type GrantRights = Extract<Command, { kind: 'right.grant' }>;
 
-/** Reserve at the end of every right: a lamp may turn red this much late. */
+/** Margin reserved at the end of every right of way, in case a lamp switches to red late. */
 export const LATE_MS = 250;
-/** How long a grant may take to be committed and to reach a lamp driver. */
+/** Time allowed for a grant to be committed and to reach a lamp driver. */
 export const COMMIT_MS = 1_000;
 /**
- * The length of the pieces in which a stage is granted. Longer pieces need fewer commands; shorter
- * ones fix less ahead.
+ * Length of the increments in which a stage is granted. Longer increments need fewer commands, but
+ * fix the schedule further ahead.
  */
 const PIECE_MS = 4_000;
-/** How soon a preemption can be given green, at best. */
+/** Minimum lead time before a preemption's green can start. */
 export const AT_ONCE_MS = 300;
-/** The gap that separates two greens of one group. */
+/** Minimum gap between two separate greens of the same signal group. */
 const APART_MS = 100;
 
 export interface Outlook {
   readonly state: State;
   readonly timing: Timing;
-  /** The present, on the newest timescale. */
+  /** The current time on the newest timescale. */
   readonly nowMs: number;
-  /** Until when, on that timescale, nodes are known to have been in this cluster. */
+  /**
+   * For each node, the last time on the newest timescale at which it is known to have been in this
+   * cluster.
+   */
   readonly present: Readonly<Record<string, number>>;
   /**
-   * Nodes in the view that can light their lamps. Others get no grant, because they could not use
-   * it.
+   * The nodes in the membership view whose lamps are available. Other nodes receive no grants,
+   * because they could not use them.
    */
   readonly here: readonly string[];
 }
 
-/** How far ahead of now rights always reach: for as long as a failed leader may be missed. */
+/**
+ * Returns how far ahead rights must always be granted, so that the lamps keep running while a
+ * failed leader is replaced.
+ */
 export const minAheadMs = (intersection: Intersection, timing: Timing): number =>
   timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + clearanceMs(intersection);
 
-/** From the end of a group's green to the end of its right. */
+/** Returns the time from the end of a signal group's green to the end of its right of way. */
 export const tailMs = ({ amberS, redClearanceS }: Group): number =>
   (amberS + redClearanceS) * 1000 + LATE_MS;
 
@@ -60,14 +66,14 @@ export interface GrantInput {
   readonly intersection: Intersection;
   readonly scale: Timescale;
   readonly right: RightOfWay | undefined;
-  /** No right may end later. */
+  /** The latest time at which a right of way may end. */
   readonly limitMs: number;
 }
 
 export const isRelated = ({ term, related }: Timescale, other: number): boolean =>
   other === term || related.some((relation) => relation.term === other);
 
-/** The groups of a stage whose nodes can use a right. */
+/** Returns the signal groups of a stage whose nodes are registered and available. */
 export const usableGroups = (
   { outlook, intersection }: Pick<GrantInput, 'outlook' | 'intersection'>,
   stage: Stage,
@@ -86,8 +92,8 @@ export const lightOf = (stage: Stage, { id }: Group) => ({
 });
 
 /**
- * The right of a group that can be extended, on the newest timescale; not that of a green that is
- * over.
+ * Returns the signal group's right on the newest timescale if it can be extended. A right whose
+ * green has ended cannot be extended.
  */
 export const extendableInterval = (
   { right, scale, outlook: { nowMs } }: GrantInput,
@@ -103,7 +109,7 @@ export const extendableInterval = (
   return isStill && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
 };
 
-/** The right under which a group is green now and can stay so. */
+/** Returns the right under which a signal group is currently green, if that green can continue. */
 const litInterval = (
   { right, scale, outlook: { nowMs } }: GrantInput,
   light: Light,
@@ -120,7 +126,7 @@ const litInterval = (
       own.untilMs - tailMs(group) > nowMs + AT_ONCE_MS,
   );
 
-/** From when a group could be lit: clear of all that conflicts with it. */
+/** Returns the earliest time at which a signal group is clear of all conflicting rights. */
 export const clearMs = (place: GrantInput, light: Light): number => {
   const { outlook, intersection, right } = place;
   const isTogether = isCompatible(intersection);
@@ -131,12 +137,12 @@ export const clearMs = (place: GrantInput, light: Light): number => {
 };
 
 /**
- * From when a group whose green is not extended could be lit again. Rights that touch would be one
- * green.
+ * Returns the earliest time at which a signal group can start a new green. A gap is required,
+ * because adjacent rights are merged into one green.
  */
 export const relightMs = ({ outlook, right, scale }: GrantInput, { group }: Light): number => {
   const own = (right?.intervals ?? []).filter((one) => one.group === group && !isEmpty(one));
-  // Instants of different timescales cannot be compared directly.
+  // Times on different timescales cannot be compared directly.
   const isHere = ({ term }: Interval) => term === scale.term;
   const greenEndMs = (one: Interval) =>
     isHere(one) ? one.untilMs + APART_MS : clearOf(outlook.state, one);
@@ -145,14 +151,17 @@ export const relightMs = ({ outlook, right, scale }: GrantInput, { group }: Ligh
 
 export type Light = Pick<Grant, 'group' | 'permissive'>;
 
-/** The stage with a protected green for `group`: one of the description, or one made up for it. */
+/**
+ * Returns a stage that gives signal group `group` a protected green. If the intersection defines no
+ * such stage, creates one for that group alone.
+ */
 export const stageFor = ({ stages, groups }: Intersection, group: string): Stage | undefined =>
   stages.find(({ green }) => green.includes(group)) ??
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
 /**
- * How far the green of `groups` can be granted now: at most a piece, as planned, and within the
- * horizon.
+ * Returns the time until which the green of `groups` can be granted now. The result is limited by
+ * the grant increment, the planned end and the horizon.
  */
 export const endOf = (
   { outlook: { nowMs, timing }, intersection, limitMs }: GrantInput,
@@ -166,8 +175,8 @@ export const endOf = (
 };
 
 /**
- * The start identifies a right. So a new right must not begin when one of the same groups began
- * that was given up.
+ * Returns a start time that no existing right of these signal groups uses. A right is identified by
+ * its start time, so a new right must not reuse the start time of a released one.
  */
 export const uniqueStartMs = (
   { right, scale }: GrantInput,
@@ -188,11 +197,11 @@ export interface StageRequest {
   readonly endMs: (startMs: number) => number;
   readonly groups: readonly Group[];
   readonly fromMs: number;
-  /** The shortest time until it can begin. */
+  /** The minimum lead time before the stage can start. */
   readonly soonMs?: number;
-  /** The preemption for which it begins at once. */
+  /** The id of the preemption for which the stage starts immediately. */
   readonly call?: string;
-  /** The plan, and the transit vehicle, that decided its length. */
+  /** The plan and the transit call that determined the stage's duration. */
   readonly by?: Pick<RightOfWay['last'], 'plan' | 'call'>;
 }
 

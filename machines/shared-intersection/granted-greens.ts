@@ -1,11 +1,12 @@
 /**
- * Turns the rights of way of a node at a shared intersection into a timed sequence for its lamp
+ * Converts a node's rights of way at a shared intersection into a timed sequence for its lamp
  * driver. Pure helper functions for `holder.ts`.
  *
- * A right is used only while this node knows the right's timescale well enough. Its group is green
- * from the start of the right, and its amber and red clearance end inside the part that is used.
- * Rights that touch, also on different timescales, are one green. If the node loses the time,
- * greens that are no longer covered end as soon as the lamp driver allows it.
+ * A right is used only while the node's estimate of the right's timescale is within the clock
+ * bound. The signal group is green from the start of the right, and its amber and red clearance end
+ * within the usable part. Adjacent rights are merged into one green, even across timescales. If the
+ * node loses clock synchronisation, greens that are no longer covered end as soon as the lamp
+ * driver allows.
  */
 
 import type { Show } from '../../protocol/cluster/event.ts';
@@ -20,16 +21,19 @@ import { driftMs, isCompatible, rightOf } from '../replicated-state/right-of-way
 import { AT_ONCE_MS, LATE_MS, tailMs } from './grant.ts';
 import { type Span, timelineOf } from './lamp-timeline.ts';
 
-/** A sequence is sent again when an instant has moved by more than this. */
+/** A lamp sequence is resent if any of its times has shifted by more than this tolerance. */
 export const MOVED_MS = 20;
-/** Rights closer than this touch: they are one green on different clocks. */
+/**
+ * Rights separated by at most this gap are merged, because they are one green on different
+ * timescales.
+ */
 const TOUCH_MS = 50;
-/** Steps in which a right is shortened to the part whose time is known. */
+/** Step size for truncating a right to the part in which the clock error is within the bound. */
 const SHORTER_MS = 1_000;
 
 type Timelines = Show['timelines'];
 
-/** A right that was given up, whether or not the log has it yet. */
+/** A right that this node has released locally. The release may not be committed yet. */
 export interface Release {
   readonly group: string;
   readonly term: number;
@@ -43,20 +47,20 @@ export interface HolderView {
   readonly intersection: Intersection;
   readonly state: State;
   readonly estimates: readonly Estimate[];
-  /** How far the lamp driver's clock may be from the node's. */
+  /** The maximum error of the lamp driver's clock relative to the node's clock. */
   readonly lampBoundMs: number;
   readonly given: readonly Release[];
 }
 
-/** The groups that this node commands. */
+/** Returns the signal groups that this node controls. */
 export const ownGroups = ({ id, intersection }: Pick<HolderView, 'id' | 'intersection'>): Group[] =>
   intersection.groups.filter((group) => intersection.nodes?.[group.id] === id);
 
 /**
- * What this node gives up for a preemption: greens that have not begun, because the order of stages
- * is interrupted; and of a conflicting green everything beyond its minimum. What was granted for
- * the call itself stays. The alternative, a leader that withdraws rights, could not be told from a
- * lost message.
+ * Returns the releases that this node makes for a preemption. It releases greens that have not
+ * started, because the stage order is interrupted, and the part of a conflicting green beyond its
+ * minimum. Rights granted for the preemption itself are retained. The leader cannot revoke the
+ * rights instead, because its message to the holder could be lost.
  */
 export const releasesFor = (
   holding: HolderView,
@@ -86,7 +90,7 @@ export const releasesFor = (
 const isOf = ({ group, term, fromMs }: Release, interval: Interval): boolean =>
   group === interval.group && term === interval.term && fromMs === interval.fromMs;
 
-/** What was given up but is not released in the log yet. */
+/** Returns the local releases that are not committed to the log yet. */
 export const unconfirmedReleases = (
   given: readonly Release[],
   state: State,
@@ -103,9 +107,9 @@ const untilOf = ({ given }: HolderView, interval: Interval): number =>
     .reduce((until, gave) => Math.min(until, gave.untilMs), interval.untilMs);
 
 /**
- * What is known of a timescale: the offset from the node's clock, and how far that may be off at an
- * instant. For one that ended before this incarnation started, only the relation that a later
- * leader recorded is known.
+ * Returns a timescale's estimated offset from the node's clock, and a function for the error bound
+ * at a given time. For a timescale that ended before this incarnation started, uses the relation
+ * that a later leader recorded.
  */
 const clockOf = ({ estimates, state, timing }: HolderView, term: number) => {
   const direct = estimates.find((known) => known.term === term);
@@ -128,8 +132,8 @@ const clockOf = ({ estimates, state, timing }: HolderView, term: number) => {
 };
 
 /**
- * Whether a timescale is known, at an instant of the node's clock, as precisely as its rights
- * assume.
+ * Returns a predicate that checks whether, at a time on the node's clock, the total timing error is
+ * within the timescale's clock bound.
  */
 const isKnownAt = (
   { state, lampBoundMs }: HolderView,
@@ -140,7 +144,10 @@ const isKnownAt = (
   return (atMs: number) => boundMs(atMs) + lampBoundMs + MOVED_MS <= allowedMs;
 };
 
-/** The right on the node's clock, as far as its time is known well enough; null if it is not. */
+/**
+ * Converts a right to the node's clock, truncated to the part in which the clock error is within
+ * the bound. Returns null if no such part exists.
+ */
 export const spanOf = (holding: HolderView, interval: Interval): Span | null => {
   const clock = clockOf(holding, interval.term);
   if (!clock) return null;
@@ -149,16 +156,17 @@ export const spanOf = (holding: HolderView, interval: Interval): Span | null => 
   const fromMs = interval.fromMs - clock.offsetMs;
   const { permissive } = interval;
   if (isKnown(untilMs)) return { permissive, fromMs, untilMs };
-  // An extension must not make the part before it unusable.
+  // Truncate the right instead of discarding it, so that an extension cannot make its earlier part
+  // unusable.
   let knownMs = untilMs;
   while (knownMs > fromMs && !isKnown(knownMs)) knownMs -= SHORTER_MS;
   return knownMs > fromMs ? { permissive, fromMs, untilMs: knownMs } : null;
 };
 
 /**
- * The releases, each with the instant at which lamps that follow `timelines` are really clear. A
- * green that was lit late keeps its minimum, and so ends later than intended. A release whose
- * instant is not known well enough is left out.
+ * Returns the local releases, each with the time at which lamps that follow `timelines` are
+ * actually clear. A green that started late is still held for its minimum time, so it ends later
+ * than intended. A release is omitted if the clock error at that time exceeds the bound.
  */
 export const releasesInTime = (holding: HolderView, timelines: Timelines): Release[] =>
   holding.given.flatMap((gave): Release[] => {
@@ -172,7 +180,7 @@ export const releasesInTime = (holding: HolderView, timelines: Timelines): Relea
     return [{ ...gave, untilMs: Math.max(gave.untilMs, clearMs + clock.offsetMs) }];
   });
 
-/** When the last lamp that is lit before an instant turns red. */
+/** Returns the time at which the last lit period that starts before `beforeMs` changes to red. */
 const litBefore = (steps: Timelines[string], beforeMs: number): number | undefined => {
   let fromMs = Number.NEGATIVE_INFINITY;
   let litMs: number | undefined;
@@ -183,7 +191,7 @@ const litBefore = (steps: Timelines[string], beforeMs: number): number | undefin
   return litMs;
 };
 
-/** Spans in order; those that touch are joined. */
+/** Sorts spans by start time and merges adjacent spans. */
 const joined = (spans: readonly Span[]): Span[] => {
   const result: Span[] = [];
   for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
@@ -195,15 +203,18 @@ const joined = (spans: readonly Span[]): Span[] => {
   return result;
 };
 
-/** The sequence that the lamps follow, and until when any sequence sent so far lights something. */
+/**
+ * The sequence that the lamps currently follow, and the latest time at which any sequence sent so
+ * far lights a lamp.
+ */
 export interface LampsBefore {
   readonly told: Timelines | null;
   readonly litMs: number;
 }
 
 /**
- * The sequence for all groups of this node. Null if no right is still to end, and nothing has to be
- * taken back from the lamps.
+ * Builds the lamp sequence for all signal groups of this node. Returns null if all rights have
+ * ended and no previously sent green needs to be cancelled.
  */
 export const grantedSequence = (
   holding: HolderView,
@@ -227,7 +238,10 @@ export const grantedSequence = (
   return { timelines, notAfterMs: nowMs + timing.heartbeatTimeoutMs };
 };
 
-/** When the last lamp of a sequence turns red; 0 if it lights none. */
+/**
+ * Returns the time at which the last lamp of a sequence changes to red, or 0 if the sequence is all
+ * red.
+ */
 export const litUntilOf = (timelines: Timelines): number =>
   Math.max(
     0,
@@ -236,7 +250,7 @@ export const litUntilOf = (timelines: Timelines): number =>
     ),
   );
 
-/** Whether two sequences are the same, apart from small corrections of the clock. */
+/** True if two lamp sequences are equal apart from small clock corrections. */
 export const isSameSequence = (a: Timelines, b: Timelines): boolean =>
   Object.entries(a).every(([group, steps]) => {
     const others = b[group];

@@ -1,28 +1,33 @@
 /**
- * Uses the rights of way of a node that serves part of an intersection: it shows green inside them,
- * and red otherwise. A node that serves a whole intersection does not need this (`phases.ts`).
+ * Drives the lamps of a node that serves part of a shared intersection: green within its rights of
+ * way, and red otherwise. A node that serves a whole intersection uses `phases.ts` instead.
  *
- * - *Settling*: earlier incarnations of the node may have counted in another cluster, whose rights
- * may still be lit. So a node that joins a cluster shows nothing, and counts nowhere, for one
- * horizon. Then it stores that it has settled, and skips this after a restart in the same cluster.
- * - *Entering*: after a start the node may have forgotten what it gave up. So it enters through the
- * log: once it has applied its own entry it knows everything that was agreed before, and late
- * messages of earlier incarnations have no effect. If the log has a later incarnation, which this
- * one forgot because it lost its disk, it reports that: it can never enter, and the node must
- * restart with a higher incarnation. *Not taken:* storing each release on the node's disk, which
- * may be lost, and which does not cover messages that are still on their way.
- * - *Following*: the node's rights are those in the log, minus what it has given up since. They are
- * final: only this node can shorten them. So whatever messages it missed, what it knows of its
- * rights is true, and it needs neither a leader nor a majority to use them. *Not taken:* a lock
- * that is held until it is released, which a node that hangs never releases; asking for each green,
- * which makes every lamp wait for a majority.
+ * - *Settling*: an earlier incarnation of the node may have counted as present in another cluster,
+ *   whose rights may still be lit. For one horizon after joining a cluster, the node therefore
+ *   lights no signal group and does not count as present. It then persists that it has settled, and
+ *   skips the wait after a restart in the same cluster.
+ * - *Registering* (`entering`): after a restart, the node may have lost track of its releases, so
+ *   it registers through the log. Once it has applied its own registration, it has applied every
+ *   earlier entry, and delayed messages from earlier incarnations have no effect. If the node has
+ *   lost its disk, the log may contain a newer incarnation. The node can then never register, so it
+ *   reports this and must restart with a higher incarnation number.
+ * - *Following*: the node's rights are those in the log, minus its local releases. Rights are
+ *   irrevocable: only this node can shorten them. Its view of its own rights is therefore correct
+ *   even if it has missed messages, and it needs neither a leader nor a majority to use them.
+ * - *Flashing*: while a flashing or dark override is active, the node commands no greens
+ *   (`flash-override.ts`). Once its lamp driver has left normal signal operation, the node confirms
+ *   this in the log.
  *
- * - *Resting*: while people have ordered flashing or dark lamps, the node commands no greens
- * (`ordered-lamps.ts`). Once its lamp driver has left the signals it says so in the log.
+ * To release a right, the node first updates its lamps. It proposes `right.release` only after the
+ * lamp driver has accepted a sequence without that green. The proposal contains the time at which
+ * that sequence is clear, and until the release is committed, the signal group is not lit beyond
+ * that time.
  *
- * What the node gives up it first takes from the lamps. It requests `right.release` once the lamp
- * driver has accepted a sequence without the green. The request says when that sequence is clear,
- * and until the log has it nothing is lit beyond that instant.
+ * Rejected alternatives:
+ * - Storing each release on the node's disk. The disk may be lost, and it does not account for
+ *   messages that are still in flight.
+ * - A lock that is held until released. A node that hangs would never release it.
+ * - Requesting each green when it is due. Every lamp change would have to wait for a majority.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
 import type { Emitted, FactAs, Flash, Show } from '../../protocol/cluster/event.ts';
@@ -53,11 +58,12 @@ export interface HolderInput {
   readonly incarnation: number;
   readonly timing: Timing;
   /**
-   * The timing of the district file, under which earlier incarnations may have counted elsewhere.
+   * The timing in the district file. Earlier incarnations may have been present in another cluster
+   * with this timing.
    */
   readonly filed: Timing;
   readonly intersection: Intersection | null;
-  /** The cluster in which the node had settled, according to its store. */
+  /** The cluster in which the node has settled according to its store, or null. */
   readonly settled: string | null;
 }
 
@@ -67,16 +73,21 @@ export interface Context extends HolderInput {
   readonly estimates: readonly Estimate[];
   readonly lampBoundMs: number;
   readonly given: readonly Release[];
-  /** Releases are requested once the lamp driver has accepted the sequence with this ticket. */
+  /**
+   * The ticket of the last lamp sequence sent. Releases are proposed once the lamp driver has
+   * accepted that sequence.
+   */
   readonly ticket: number;
   readonly heard: ReceivedTimes;
-  /** The sequence that was sent last; null if it must be sent again. */
+  /** The last lamp sequence sent, or null if it must be resent. */
   readonly shown: Show['timelines'] | null;
-  /** The sequence that the lamp driver is known to have accepted last. */
+  /** The last sequence that the lamp driver is known to have accepted. */
   readonly followed: Show['timelines'] | null;
-  /** What was sent instead, because people ordered it. */
+  /**
+   * The flash command sent instead of a lamp sequence while a flashing or dark override is active.
+   */
   readonly flash: Flash | null;
-  /** After this instant no sequence sent so far lights anything. */
+  /** The latest time at which any sequence sent so far lights a lamp. */
   readonly litUntilMs: number;
 }
 
@@ -95,13 +106,25 @@ const WAKE_SETTLED = 'holder:settled';
 const WAKE_AGAIN = 'holder:again';
 const WAKE_CALL = 'holder:call';
 
-/** The incarnation with which a node has entered. */
+/** Returns the registered incarnation of a node, or -1 if the node is not registered. */
 const enteredIncarnation = ({ entered = [] }: State, id: string): number =>
   entered.find(({ node }) => node === id)?.incarnation ?? -1;
 
 const holderViewOf = ({ intersection, ...context }: Context): HolderView | null =>
   intersection && { ...context, intersection };
 
+/**
+ * Drives a node's lamps at a shared intersection according to its committed rights of way. After
+ * the node has settled and registered, emits `lamps.show` with green inside those rights and red
+ * otherwise. Releases conflicting greens for a preemption. Does nothing unless the node's
+ * intersection is shared.
+ *
+ * @example
+ * ```ts
+ * const input = { id: 'n1', incarnation: 1, timing, filed: timing, intersection, settled: null };
+ * const [start] = initialTransition(holderMachine, input);
+ * ```
+ */
 export const holderMachine = setup({
   types: {} as { input: HolderInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },
@@ -149,8 +172,8 @@ export const holderMachine = setup({
       };
     }),
     /**
-     * Takes conflicting greens from the lamps for a preemption. They are released once the lamps
-     * are clear.
+     * Marks the greens that conflict with a preemption for release. The releases are proposed once
+     * the lamp driver has accepted a sequence without those greens.
      */
     giveUpForCall: enqueueActions(({ context, event, enqueue }) => {
       const holding = holderViewOf(context);
@@ -196,7 +219,10 @@ export const holderMachine = setup({
         });
       }
     }),
-    /** The lamp driver has left the signals. The leader may not have heard it the last time. */
+    /**
+     * Confirms in the log that the lamp driver has left normal signal operation. Retries until the
+     * confirmation is committed, because it may be lost.
+     */
     reportReady: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
       const { id: node, incarnation, intersection, ticket, flash, state, timing } = context;
@@ -208,7 +234,10 @@ export const holderMachine = setup({
       const atMs = event.at + timing.retryMs;
       enqueue.emit({ type: 'clock.wake', id: WAKE_AGAIN, atMs });
     }),
-    /** The lamps follow the sequence without these greens, so other nodes may have the time. */
+    /**
+     * Proposes the pending releases. The lamp driver has accepted a sequence without these greens,
+     * so their time can be granted to other nodes.
+     */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
       const { id: node, incarnation, ticket, shown } = context;
@@ -229,7 +258,10 @@ export const holderMachine = setup({
       assertEvent(event, 'lamps.accepted');
       return event.ticket === context.ticket && context.shown ? { followed: context.shown } : {};
     }),
-    /** The lamps are assumed to follow what was sent last. */
+    /**
+     * Assumes that the lamp driver follows the last sequence sent, and forces the next sequence to
+     * be sent.
+     */
     keepShown: assign(({ context: { shown, followed } }) => ({
       shown: null,
       flash: null,
@@ -343,15 +375,15 @@ export const holderMachine = setup({
             present: {
               on: {
                 'lamps.lost': 'absent',
-                // The driver's clock is known better or worse than before, so instants are sent
-                // again.
+                // The error bound of the driver's clock has changed, so the sequence must be
+                // resent.
                 'lamps.ready': { actions: ['takeBound', 'forgetShown'] },
                 'lamps.refused': { actions: ['forgetShown', 'wakeAgain'] },
               },
             },
           },
         },
-        /** Sends the lamps what the rights allow, whenever something changes it. */
+        /** Sends a new sequence to the lamp driver whenever the usable rights change. */
         lamps: {
           initial: 'silent',
           on: { 'node.stopping': { target: '.left', actions: 'leaveLamps' } },
@@ -374,7 +406,7 @@ export const holderMachine = setup({
                 ],
               },
             },
-            /** The lamps follow what was sent to its end. */
+            /** The node is stopping. The lamp driver runs the last sequence to its end. */
             left: {},
           },
         },

@@ -1,6 +1,7 @@
 /**
- * Turns the times in which a group may be lit into steps for its lamp driver, so that the driver
- * can follow them from whatever it shows. Pure helper functions for `granted-greens.ts`.
+ * Converts the intervals in which a signal group may be lit into steps for its lamp driver, such
+ * that the driver can follow them from its current lamp state. Pure helper functions for
+ * `granted-greens.ts`.
  */
 
 import type { Show } from '../../protocol/cluster/event.ts';
@@ -10,18 +11,22 @@ import { tailMs } from './grant.ts';
 type Step = Show['timelines'][string][number];
 
 /**
- * A green that begins this soon is the one that is running: the clock estimate was a little off.
+ * A green that starts within this time is treated as the current green, because the difference is
+ * only clock estimation error.
  */
 const BEGUN_MS = 500;
 
-/** A time in which a group may be lit, on the node's clock. */
+/** An interval in which a signal group may be lit, on the node's clock. */
 export interface Span {
   readonly permissive: boolean;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** What a group may show, and what was sent for it before. */
+/**
+ * The intervals in which a signal group may be lit, and the steps that the lamp driver last
+ * accepted for it.
+ */
 interface TimelineInput {
   readonly group: Group;
   readonly spans: readonly Span[];
@@ -30,18 +35,18 @@ interface TimelineInput {
 }
 
 interface Continuation {
-  /** Steps that finish what is running. */
+  /** The steps that finish the current green or amber. */
   readonly ending: readonly Step[];
   readonly spans: readonly Span[];
-  /** Nothing new begins before this. */
+  /** The earliest time at which a new green may start. */
   readonly freeMs: number;
 }
 
 /**
- * How a group continues from what was sent before. A green that is no longer covered by a right
- * ends with its minimum and its amber. The lamp driver would reject red at once, and would then go
- * on with the former sequence. A green that has begun does not begin again because a clock estimate
- * has moved.
+ * Determines how a signal group continues from its previous steps. A green that a right no longer
+ * covers ends with its minimum time and its amber, because the lamp driver would reject an
+ * immediate red and continue the old sequence. A green that has started is not restarted when a
+ * clock estimate shifts.
  */
 const continueFrom = ({ group, spans, told = [], nowMs }: TimelineInput): Continuation => {
   const at = told.findIndex(({ untilMs }) => untilMs > nowMs);
@@ -61,7 +66,10 @@ const continueFrom = ({ group, spans, told = [], nowMs }: TimelineInput): Contin
   return { ending, spans, freeMs: (ending.at(-1)?.untilMs ?? nowMs) + clearMs };
 };
 
-/** The earliest end of a green that is running, or that red with amber announces. */
+/**
+ * Returns the steps that end a green as early as possible. The green is either active or already
+ * announced by red-amber.
+ */
 const endingOf = ({ minGreenS, amberS }: Group, told: readonly Step[], nowMs: number): Step[] => {
   const at = told.findIndex(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
   const green = told[at];
@@ -76,7 +84,7 @@ const endingOf = ({ minGreenS, amberS }: Group, told: readonly Step[], nowMs: nu
   ];
 };
 
-/** What a group shows from now on, as steps of a sequence, without the red at its end. */
+/** Builds a signal group's lamp steps from now on, without the final red. */
 export const timelineOf = (course: TimelineInput): Step[] =>
   stepsOf(course.group, continueFrom(course));
 

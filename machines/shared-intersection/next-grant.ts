@@ -1,17 +1,21 @@
 /**
- * Chooses what the leader grants next at a shared intersection: more of the stage that is green, or
- * the stage after it. Pure helper functions for `schedule.ts`.
+ * Decides what the leader grants next at a shared intersection: an extension of the current stage,
+ * or the following stage. Pure helper functions for `schedule.ts`.
  *
- * Grants always reach at least as far ahead as a failed leader may be missed: the heartbeat
- * timeout, two elections, and the change to all red after them. So the lamps go on while a leader
- * is elected. Grants never reach further than one horizon beyond the instant at which a majority of
- * the intersection's nodes was last known to be in this cluster. So a stage is granted piece by
- * piece.
+ * Grants always extend far enough ahead to cover a leader failure: the heartbeat timeout, two
+ * elections, and the subsequent change to all red. The lamps therefore keep running during an
+ * election. Grants never extend more than one horizon beyond the last time at which a majority of
+ * the intersection's nodes was known to be in this cluster. A stage is therefore granted in
+ * increments.
  *
- * The leader knows that instant by its own clock, because each node echoes the leader's last answer
- * when it asks for the time. *Not taken:* leases between nodes, which need a promise on each node's
- * disk and a second kind of timer for the same bound; the view of the failure detector, which tells
- * who is suspected and not which cluster a node was in.
+ * The leader knows that time on its own clock, because each node echoes the leader's last time
+ * response in its next time request.
+ *
+ * Rejected alternatives:
+ * - Leases between nodes. They need a promise on each node's disk, and a second kind of timer for
+ *   the same bound.
+ * - The failure detector's view. It shows which nodes are suspected, not which cluster a node was
+ *   in.
  */
 
 import type { RightOfWay } from '../../protocol/cluster/right-of-way.ts';
@@ -48,33 +52,36 @@ import {
   unservedCalls,
 } from './grant-priority.ts';
 
-/** A green must be extended this long before its end. */
+/** A green can be extended only until this long before its end. */
 const GOING_ON_MS = 500;
 /**
- * How far ahead the green of a preemption reaches. It is short, so that it ends soon after the
- * call.
+ * Lookahead for a preemption's green. It is short, so that the green ends soon after the preemption
+ * does.
  */
 const HOLD_MS = 10_000;
 
-/** A preemption that must be given green at the intersection. */
+/** A preemption that requires a green at the intersection. */
 export interface Caller {
   readonly id: string;
   readonly group: string;
-  /** The stage, if people ordered that. */
+  /** The stage to serve, if an operator ordered a specific stage. */
   readonly stage?: string;
-  /** Whether the other nodes have had their time to give up conflicting greens. */
+  /** True if the time allowed for nodes to release conflicting greens has elapsed. */
   readonly isLate: boolean;
 }
 
-/** The requests for one intersection. */
+/** The pending preemption, transit call and pedestrian calls at one intersection. */
 export interface Requests {
   readonly caller?: Caller | undefined;
   readonly transit?: TransitCall | undefined;
-  /** Groups with a pedestrian call. */
+  /** The signal groups with a pedestrian call. */
   readonly walks?: readonly string[];
 }
 
-/** The next grant at `intersection`; undefined if enough is granted, or nothing can be. */
+/**
+ * Returns the next grant at `intersection`, or undefined if enough is already granted or no grant
+ * is possible.
+ */
 export const nextGrant = (
   outlook: Outlook,
   intersection: Intersection,
@@ -87,11 +94,14 @@ export const nextGrant = (
   const place: GrantInput = { outlook, intersection, scale, right, limitMs };
   const called = caller && grantPreemption(place, caller);
   if (called !== 'unserved' && called !== undefined) return called ?? undefined;
-  const asked = { situation: controllerStateOf(place, unservedCalls(place, walks)), transit };
+  const asked: Asked = {
+    situation: controllerStateOf(place, unservedCalls(place, walks)),
+    transit,
+  };
   if (!right || !isRunning(place, right)) return firstStage(place, asked);
   const late = admitPedestrians(place, right.last, asked.situation.walks);
   if (late) return late;
-  // This runs only now and then, and a grant takes time to commit.
+  // Add a margin, because this check runs only periodically and a grant takes time to commit.
   const laterMs = COMMIT_MS + outlook.timing.retryMs;
   const enoughMs = outlook.nowMs + minAheadMs(intersection, outlook.timing) + laterMs;
   if (right.last.greenUntilMs >= enoughMs) return undefined;
@@ -103,8 +113,8 @@ export const nextGrant = (
 };
 
 /**
- * No right may end later than one horizon after a majority of its nodes was known to be in this
- * cluster.
+ * Returns the latest time at which a right may end: one horizon after a majority of the
+ * intersection's nodes was last known to be in this cluster.
  */
 const latestEndMs = ({ state, present }: Outlook, intersection: Intersection): number => {
   const since = nodesOf(intersection).map((node) => {
@@ -115,15 +125,19 @@ const latestEndMs = ({ state, present }: Outlook, intersection: Intersection): n
   return (most ?? Number.NEGATIVE_INFINITY) + (newestOf(state)?.horizonMs ?? 0);
 };
 
-/** Whether the last stage is still to end, and at least one node has not given it up. */
+/**
+ * True if the last granted stage has not ended and at least one of its rights has not been
+ * released.
+ */
 const isRunning = ({ outlook, scale }: GrantInput, { last, intervals }: RightOfWay): boolean =>
   isRelated(scale, last.term) &&
   last.greenUntilMs > outlook.nowMs + GOING_ON_MS &&
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
 
 /**
- * The grant for a preemption. Null while other nodes are still to give up greens, or while enough
- * is granted already. Nodes that do not answer keep what they have, and the grant begins after it.
+ * Returns the grant for a preemption, or `unserved` if no node can serve it. Returns null while
+ * releases are outstanding or enough is already granted. Unresponsive nodes keep their rights, and
+ * the grant starts after those rights end.
  */
 const grantPreemption = (place: GrantInput, caller: Caller): GrantRights | null | 'unserved' => {
   const { outlook, intersection, right } = place;
@@ -154,7 +168,7 @@ interface Continuing {
   readonly fromMs: number;
 }
 
-/** The groups whose green of the last stage can be extended. */
+/** Returns the signal groups of the last granted stage whose green can be extended. */
 const continuingGroups = (place: GrantInput, last: RightOfWay['last']): Continuing[] => {
   const { stages } = place.intersection;
   const stage =
@@ -171,13 +185,15 @@ const continuingGroups = (place: GrantInput, last: RightOfWay['last']): Continui
         !known.byOrder &&
         known.untilMs >= last.greenUntilMs,
     );
-    // On a newer timescale the extension is a right of its own, which overlaps the old one.
+    // On a newer timescale, the extension is a separate right that overlaps the old right.
     const fromMs = Math.max(last.fromMs, clearMs(place, light));
     return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
   });
 };
 
-/** The grant that extends the present stage. */
+/**
+ * Returns the grant that extends the current stage, or undefined if the stage cannot be extended.
+ */
 const extendGrant = (
   place: GrantInput,
   last: RightOfWay['last'],
@@ -196,13 +212,13 @@ const extendGrant = (
   return grantCommand(place, { ...last, greenUntilMs }, grants);
 };
 
-/** Whether a node is there that can show green to `group`. */
+/** True if an available node can show green for signal group `group`. */
 export const canServe = (outlook: Outlook, intersection: Intersection, group: string): boolean => {
   const stage = stageFor(intersection, group);
   return !!stage && usableGroups({ outlook, intersection }, stage).some(({ id }) => id === group);
 };
 
-/** Whether a node has yet to give up a green for this preemption. */
+/** True if a node still has to release a green for this preemption. */
 const isBlocked = (
   { outlook, intersection, right, scale }: GrantInput,
   { id, group }: Caller,
@@ -218,9 +234,9 @@ const isBlocked = (
 };
 
 /**
- * A stage with none granted before it. It begins when the drivers have left their start-up red,
- * because part of its green would otherwise pass unlit. If the horizon does not reach that far, it
- * begins at once: that is better than no stage.
+ * Grants a stage when no stage is running. The stage starts after the lamp drivers' start-up red,
+ * because part of its green would otherwise not be shown. If that start is beyond the horizon, the
+ * stage starts immediately instead of not being granted.
  */
 const firstStage = (place: GrantInput, asked: Asked): GrantRights | undefined => {
   const { nowMs } = place.outlook;
@@ -228,8 +244,8 @@ const firstStage = (place: GrantInput, asked: Asked): GrantRights | undefined =>
 };
 
 /**
- * How long drivers take until they can light a green. A driver without a right that keeps it at
- * steady red flashes. When it gets a sequence, it goes through the red of start-up first.
+ * Returns the time until the lamp drivers can show a green. A driver flashes when no right holds it
+ * at steady red, and must then show the start-up red before it runs a new sequence.
  */
 const startUpMs = ({ outlook, intersection, scale, right }: GrantInput): number => {
   const ends = (right?.intervals ?? [])
@@ -239,7 +255,10 @@ const startUpMs = ({ outlook, intersection, scale, right }: GrantInput): number 
   return Math.max(...ends) > toldMs ? 0 : COMMIT_MS + clearanceMs(intersection);
 };
 
-/** The state on which the choice of a stage is based. Instants are on the timescale. */
+/**
+ * Builds the controller state that is used to choose a stage. All times are on the newest
+ * timescale.
+ */
 const controllerStateOf = (
   { outlook, intersection }: GrantInput,
   walks: readonly string[],
@@ -252,8 +271,8 @@ const controllerStateOf = (
     calls: [],
     walks,
   };
-  // If all stages are served on call and nobody calls, every stage has its turn: all red would
-  // serve nobody.
+  // If every stage is served on call and there are no calls, run all stages in turn instead of
+  // resting in all red.
   const isAnybody = intersection.stages.some((stage) => withoutUncalled(situation, stage));
   return isAnybody ? situation : { ...situation, walks: intersection.groups.map(({ id }) => id) };
 };
@@ -263,7 +282,10 @@ interface Asked {
   readonly transit: TransitCall | undefined;
 }
 
-/** The next stage that some node can show, as soon as it can begin, from `fromMs` on. */
+/**
+ * Grants the next stage that an available node can show, starting as early as possible at or after
+ * `fromMs`.
+ */
 const stageFrom = (
   place: GrantInput,
   fromMs: number,

@@ -1,7 +1,8 @@
 /**
- * The next rest of a shared intersection while flashing or dark lamps are ordered: the leader grants
- * it piece by piece, as far ahead as a failed leader may be missed. So an order outlasts its leader,
- * and a node that is cut off flashes red after that time, as the others do without it.
+ * Computes the next flash interval (`right.rest`) of a shared intersection while a flashing or dark
+ * override is active. The leader grants the interval in increments, far enough ahead to cover a
+ * leader failure, so the override survives a leader change. If a node is partitioned, it flashes
+ * red once the granted time has elapsed, and so do the other nodes.
  */
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -10,10 +11,13 @@ import { greensClearMs, isReadyToRest, presentRest } from '../replicated-state/r
 import { newestOf } from '../replicated-state/right-of-way.ts';
 import { COMMIT_MS, minAheadMs, type Outlook, tailMs } from './grant.ts';
 
-/** The length of the pieces in which a rest is granted. */
+/** Length of the increments in which a flash interval is granted. */
 const PIECE_MS = 10_000;
 
-/** Undefined while enough is granted, or while a node is away or has not left its signals. */
+/**
+ * Returns the command that starts or extends a flash interval. Returns undefined if enough is
+ * already granted, or if any node is unavailable or has not left normal signal operation.
+ */
 export const nextRest = (
   { state, timing, nowMs, present, here }: Outlook,
   intersection: Intersection,

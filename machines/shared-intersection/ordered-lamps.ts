@@ -1,10 +1,10 @@
 /**
- * What the lamps of one node of a shared intersection show while flashing or dark lamps are ordered.
- * Pure helper function for `holder.ts`.
+ * Determines what one node of a shared intersection shows while a flashing or dark override is
+ * active. Pure helper functions for `holder.ts`.
  *
- * They flash red until all nodes have left their signals, and whenever no rest is granted. Inside a
- * rest they show what is ordered, and stop so early that everybody who went by it has left when the
- * rest is over.
+ * The lamps flash red until all nodes have left normal signal operation, and whenever no flash
+ * interval (`right.rest`) is granted. During a flash interval, they show the ordered mode. That
+ * mode ends early enough for traffic to clear the intersection before the interval ends.
  */
 import type { Flash } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
@@ -14,16 +14,21 @@ import { rightOf } from '../replicated-state/right-of-way.ts';
 import { AT_ONCE_MS, tailMs } from './grant.ts';
 import { type HolderView, spanOf } from './granted-greens.ts';
 
-/** For how long flashing red is ordered. The lamps of a shared intersection flash red afterwards too. */
+/**
+ * Duration of a flashing red command. The lamps of a shared intersection continue to flash red
+ * after the command expires.
+ */
 const RED_MS = 240_000;
 
 export interface OrderedFlash {
   readonly flash: Flash;
-  /** When something else may be shown, though the log says nothing new. */
+  /** The time at which the lamp mode may change even without a new log entry. */
   readonly nextMs?: number;
 }
 
-/** Null without an order. */
+/**
+ * Returns the flash command for time `nowMs`, or null if no flashing or dark override is active.
+ */
 export const orderedFlashAt = (holding: HolderView, nowMs: number): OrderedFlash | null => {
   const { state, intersection } = holding;
   const order = restOrderAt(state, intersection.id);
@@ -44,7 +49,7 @@ export const orderedFlashAt = (holding: HolderView, nowMs: number): OrderedFlash
   return { flash, ...(nextMs !== undefined && { nextMs }) };
 };
 
-/** A flash is sent again when its end has moved by more than this. */
+/** A flash command is resent if its end time has been extended by more than this tolerance. */
 const MOVED_MS = 1_000;
 
 export const isSameFlash = (a: Flash | null, b: Flash): boolean =>

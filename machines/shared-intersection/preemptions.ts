@@ -1,11 +1,11 @@
 /**
- * The preemptions at one shared intersection, and the nodes that hold greens against them. Pure
- * helper functions for `holder.ts` and `schedule.ts`. How calls are timed and ordered is the same
- * as elsewhere (`standing-calls.ts`).
+ * Finds the preemptions at one shared intersection, and the nodes that hold conflicting greens.
+ * Pure helper functions for `holder.ts` and `schedule.ts`. Calls are timed and prioritised as at
+ * any other intersection (`standing-calls.ts`).
  *
- * All nodes receive a call through the log. They give up conflicting greens, and then the schedule
- * grants the call. A node that does not answer keeps its rights, and the grant waits for them to
- * run out.
+ * All nodes receive a preemption through the log and release their conflicting greens. The
+ * `schedule` machine then grants the preemption. An unresponsive node keeps its rights, and the
+ * grant waits until they expire.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -13,12 +13,15 @@ import { lookUp } from '../collections/immutable-map.ts';
 import { inOrder, type StandingCall, spanOf } from '../intersection-model/standing-calls.ts';
 import { clearOf, isCompatible, rightOf } from '../replicated-state/right-of-way.ts';
 
-/** When this node received each preemption, by its id, on its own clock. */
+/**
+ * Maps each preemption id to the time at which this node received the preemption, on the node's own
+ * clock.
+ */
 export type ReceivedTimes = Readonly<Record<string, number>>;
 
 /**
- * The times for the preemptions in `state`. Known ones keep theirs, unless `command` calls them
- * again.
+ * Returns the receipt times of the preemptions in `state`. A known preemption keeps its time unless
+ * `command` renews it.
  */
 export const receivedTimes = (
   { preemptions = [] }: State,
@@ -31,7 +34,7 @@ export const receivedTimes = (
   return Object.fromEntries(preemptions.map(({ id }) => [id, heardMs(id)]));
 };
 
-/** The calls for green at `intersection`, in the order of service. */
+/** Returns the preemption calls at `intersection`, in the order in which they are served. */
 export const callsAt = (
   { preemptions = [] }: State,
   heard: ReceivedTimes,
@@ -46,9 +49,9 @@ export const callsAt = (
 };
 
 /**
- * The nodes that hold a conflicting green and have given up nothing until `nowMs` of the newest
- * timescale, sorted. The leader waits for their release only that long. After that their rights
- * have to run out.
+ * Returns the nodes that hold an unreleased conflicting green at `nowMs` on the newest timescale,
+ * sorted by id. The leader waits only a limited time for their releases, and then waits for their
+ * rights to expire.
  */
 export const blockingNodes = (
   state: State,

@@ -1,11 +1,10 @@
 /**
- * The requests to the schedule of shared intersections: preemptions, transit vehicles, and the
- * demand at the cabinets (`demand.ts`). Pure helper functions for `schedule.ts`.
+ * Tracks the requests that affect the schedule of shared intersections: preemptions, transit calls,
+ * and the demand at the cabinets (`demand.ts`). Pure helper functions for `schedule.ts`.
  *
- * Only preemptions are part of the replicated state. Transit calls are in the log, because
- * operators want to know that they were agreed on, and every node remembers them, so that the next
- * leader knows of them. Only the leader receives the demand at cabinets, and it believes only
- * recent reports.
+ * Only preemptions are part of the replicated state. Transit calls are written to the log, because
+ * operators need confirmation that they were committed, and every node keeps them in memory so that
+ * the next leader has them. Cabinet demand is sent only to the leader, which ignores stale reports.
  */
 
 import type { FactAs, HeardAs } from '../../protocol/cluster/event.ts';
@@ -21,17 +20,17 @@ import type { TransitCall } from './grant-priority.ts';
 import { type Caller, canServe } from './next-grant.ts';
 import { callsAt, type ReceivedTimes } from './preemptions.ts';
 
-/** How long nodes may take to give up greens for a preemption. In milliseconds. */
+/** Time allowed for nodes to release their greens for a preemption. */
 const GIVING_UP_MS = 2_000;
-/** Transit vehicles that are remembered. Beyond that the oldest is dropped. */
+/** Maximum number of tracked transit vehicles. Beyond this limit, the oldest is dropped. */
 const TRANSITS_MAX = 64;
-/** A transit vehicle on its way, until an instant of the node's clock. */
+/** An approaching transit vehicle. Its call expires at `untilMs` on the node's clock. */
 export interface TransitVehicle extends TransitCall {
   readonly intersection: string;
   readonly untilMs: number;
 }
 
-/** What a node last reported of its cabinet, and when. */
+/** A node's latest report of its cabinet, and the time of that report. */
 interface Cabinet {
   readonly intersection: string;
   readonly calls: readonly string[];
@@ -50,13 +49,16 @@ interface ScheduleKnowledge {
   readonly cabinets: Cabinets;
 }
 
-/** The recent reports. A node repeats its report while there is anything to report. */
+/**
+ * Returns the cabinet reports that have not expired. A node repeats its report as long as it has
+ * anything to report.
+ */
 const cabinetsAt = ({ cabinets, timing }: ScheduleKnowledge, nowMs: number): Cabinets =>
   Object.fromEntries(
     Object.entries(cabinets).filter(([, { atMs }]) => nowMs - atMs <= timing.heartbeatTimeoutMs),
   );
 
-/** The reports after a new one, of this node or of another. */
+/** Updates the cabinet reports with a new report from this node or a peer. */
 export const cabinetsAfter = (
   context: ScheduleKnowledge,
   event: HeardAs<'demand.tell'> | FactAs<'demand.changed'>,
@@ -68,11 +70,11 @@ export const cabinetsAfter = (
   return isAnything ? { ...others, [node]: { intersection, calls, isDark, atMs } } : others;
 };
 
-/** Whether the lamps of a node cannot be lit. */
+/** True if a node has recently reported that its lamps are unavailable. */
 export const hasDarkLamps = (context: ScheduleKnowledge, node: string, nowMs: number): boolean =>
   lookUp(cabinetsAt(context, nowMs), node)?.isDark === true;
 
-/** The groups with a pedestrian call at any cabinet. */
+/** Returns the signal groups with a pedestrian call at any cabinet of the intersection. */
 export const pedestrianCallsAt = (
   context: ScheduleKnowledge,
   { id }: Intersection,
@@ -90,8 +92,8 @@ export const transitAt = ({ transits }: ScheduleKnowledge, { id }: Intersection,
   transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
 
 /**
- * A new transit vehicle is added. One that had its longer green is removed when another stage
- * follows.
+ * Updates the transit vehicles for a committed command. A priority call adds a vehicle. A vehicle
+ * that received its green extension is removed when the next stage is granted.
  */
 export const transitsAfter = (
   { transits, state }: ScheduleKnowledge,
@@ -121,8 +123,8 @@ export const callerAt = (
 };
 
 /**
- * The stage that people ordered, as a caller who waits until greens that were granted have run out:
- * nobody is in such a hurry that nodes would have to give them up.
+ * Returns an operator's stage order as a preemption request. The order is not urgent, so it waits
+ * for granted greens to expire instead of requiring nodes to release them.
  */
 export const orderedStageAt = (
   { orders = [] }: State,
@@ -142,7 +144,10 @@ interface Calling {
   readonly nowMs: number;
 }
 
-/** Clears the calls that have run out, and a call that no node there can serve. */
+/**
+ * Returns commands that clear expired preemptions, and the current preemption if no available node
+ * can serve it.
+ */
 export const callsToClear = (
   { state, heard }: ScheduleKnowledge,
   { intersection, outlook, caller, nowMs }: Calling,

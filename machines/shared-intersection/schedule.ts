@@ -1,18 +1,22 @@
 /**
- * Keeps, on the leader, the schedule of every shared intersection committed ahead of time: it opens
- * the timescale of its term, and proposes rights of way on it, stage by stage (`next-grant.ts`).
+ * Runs on the leader, and keeps the schedule of every shared intersection committed ahead of time.
+ * The leader opens the timescale of its term, and proposes rights of way on that timescale, one
+ * stage at a time (`next-grant.ts`).
  *
- * Whether a right may be granted is decided from the log (`replicated-state/right-of-way.ts`),
- * which checks it when it is proposed and again when it is applied. Four things that this machine
- * reports the log cannot check: the start of the timescale (`startMs`), the present on it
- * (`nowMs`), how far it may be from an earlier one, and which nodes were present when.
+ * Whether a right may be granted depends only on the log (`replicated-state/right-of-way.ts`). Each
+ * grant is validated when it is proposed and again when it is applied. Four values from this
+ * machine cannot be validated against the log: the start of the timescale (`startMs`), the current
+ * time on it (`nowMs`), the bound on its difference from an earlier timescale, and the last time at
+ * which each node was present.
  *
- * A timescale is the clock of one leader, and instants are never converted to another. Each right
- * is judged by the clock bound, horizon and drift with which its timescale was opened. *Not taken:*
- * rewriting rights when the leader changes, by an offset that nobody knows exactly; reading the
- * three bounds from the present contract, by which two contracts would judge one right differently.
+ * A timescale is the clock of one leader, and times are never converted between timescales. Each
+ * right is evaluated with the clock bound, horizon and drift that its timescale was opened with. In
+ * a district without shared intersections, no timescale is opened and this machine stays idle.
  *
- * A district without shared intersections has no timescale, and its leader nothing to do here.
+ * Rejected alternatives:
+ * - Rewriting rights when the leader changes. The offset between timescales is never known exactly.
+ * - Reading the clock bound, horizon and drift from the active cluster configuration. Two
+ *   configurations would evaluate the same right differently.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
@@ -24,6 +28,7 @@ import { lookUp, withoutKey } from '../collections/immutable-map.ts';
 import { initialState, intersectionsOf, stateAfter } from '../replicated-state/apply-command.ts';
 import { restOrderAt } from '../replicated-state/rest.ts';
 import { driftMs, newestOf } from '../replicated-state/right-of-way.ts';
+import type { Outlook } from './grant.ts';
 import { nextGrant } from './next-grant.ts';
 import { nextRest } from './next-rest.ts';
 import { type ReceivedTimes, receivedTimes } from './preemptions.ts';
@@ -45,31 +50,37 @@ export interface ScheduleInput {
   readonly timing: Timing;
 }
 
-/** The timescale that this node keeps as leader. */
+/** The timescale that this node defines while it is the leader. */
 export interface Timescale {
   readonly term: number;
   readonly offsetMs: number;
   readonly keptAt: number;
-  /** How far it may be from earlier ones, the latest first. */
+  /** Bounds on the difference between this timescale and earlier timescales, most recent first. */
   readonly related: readonly { readonly term: number; readonly boundMs: number }[];
 }
 
 export interface Context extends ScheduleInput {
   readonly state: State;
   readonly kept: Timescale | null;
-  /** Until when, on the timescale of the term, nodes are known to have been present. */
+  /**
+   * For each node, the last time on this term's timescale at which it is known to have been
+   * present.
+   */
   readonly present: Readonly<Record<string, number>>;
-  /** Peers in the view, sorted. */
+  /** The peers in the membership view, sorted by id. */
   readonly peers: readonly string[];
-  /** Whether this node has settled in this cluster. */
+  /** True if this node has settled in this cluster. */
   readonly settled: boolean;
   readonly heard: ReceivedTimes;
-  /** Transit vehicles on their way. */
+  /** The approaching transit vehicles that have requested priority. */
   readonly transits: readonly TransitVehicle[];
-  /** What nodes last reported of their cabinets. */
+  /** The latest cabinet report from each node. */
   readonly cabinets: Cabinets;
   readonly ticket: number;
-  /** Open requests by their subject, and when each was sent. */
+  /**
+   * The outstanding proposals, keyed by subject, each with its ticket and the time at which it was
+   * sent.
+   */
   readonly asked: Readonly<Record<string, { readonly ticket: number; readonly atMs: number }>>;
 }
 
@@ -84,8 +95,8 @@ export type Events =
 
 const WAKE = 'schedule:look';
 /**
- * The subject under which `asked` holds the opening of a timescale. Names of intersections have no
- * spaces, so it is unique.
+ * The key in `pendingProposals` for the proposal that opens a timescale. It cannot clash with an
+ * intersection id, because ids contain no spaces.
  */
 const OPENING = 'the timescale';
 
@@ -106,7 +117,7 @@ const openTimescale = ({ timing, state }: Context, kept: Timescale, nowMs: numbe
   };
 };
 
-/** The commands to propose now, each with its subject. */
+/** Returns the commands to propose now, each paired with its key in `pendingProposals`. */
 const proposals = (context: Context, nowMs: number): [string, Command][] => {
   const { state, kept, timing, id, peers, settled } = context;
   const shared = sharedOf(state);
@@ -115,7 +126,7 @@ const proposals = (context: Context, nowMs: number): [string, Command][] => {
   const groupMs = nowMs + kept.offsetMs;
   const present = settled ? { ...context.present, [id]: groupMs } : context.present;
   const here = [...peers, id].filter((node) => !hasDarkLamps(context, node, nowMs));
-  const outlook = { state, timing, nowMs: groupMs, present, here };
+  const outlook: Outlook = { state, timing, nowMs: groupMs, present, here };
   return shared.flatMap((intersection): [string, Command][] => {
     if (restOrderAt(state, intersection.id)) {
       const rest = nextRest(outlook, intersection);
@@ -134,6 +145,16 @@ const proposals = (context: Context, nowMs: number): [string, Command][] => {
 const isAsked = ({ asked, timing }: Context, what: string, nowMs: number): boolean =>
   nowMs - (lookUp(asked, what)?.atMs ?? Number.NEGATIVE_INFINITY) < 2 * timing.retryMs;
 
+/**
+ * Schedules the shared intersections while this node is the leader. Opens the timescale of the
+ * leader's term, and proposes rights of way ahead of time with `replica.request` events. Takes the
+ * plan, preemptions, transit calls, pedestrian calls and operator orders into account.
+ *
+ * @example
+ * ```ts
+ * const [start] = initialTransition(scheduleMachine, { id: 'n1', timing });
+ * ```
+ */
 export const scheduleMachine = setup({
   types: {} as { input: ScheduleInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -253,7 +274,7 @@ export const scheduleMachine = setup({
   },
   states: {
     following: { entry: assign({ kept: null }) },
-    /** This node is the leader, and there is nothing to schedule. */
+    /** This node is the leader, but the district has no shared intersections. */
     idle: {
       always: { guard: 'hasShared', target: 'scheduling' },
       on: { 'replica.committed': { actions: 'followLog' } },

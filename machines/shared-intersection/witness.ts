@@ -1,12 +1,18 @@
 /**
- * Reports to operators what the lamps of a shared intersection follow. Each node reports on its own
- * groups. Where one node serves a whole intersection, `phases.ts` reports.
+ * Reports to operators which stage the lamps of a shared intersection are showing. Each node
+ * reports on its own signal groups. Where one node serves a whole intersection, `phases.ts` reports
+ * instead.
  *
- * The order of stages comes from the grants in the log, and what is lit from the lamp driver. A
- * stage is reported as lit when its time has come and the driver shows a group of this node green.
- * So the report is what the cabinet shows and not what was asked of it. *Not taken:* reports by
- * `holder.ts`, which knows only what it asked for; an operator's own clock, which would have to
- * know the timescale. No lamp depends on this machine, and without subscribers it sets no alarm.
+ * The stage order comes from the grants in the log, and the lamp state comes from the lamp driver.
+ * A stage is reported as lit once its start time has passed and the driver shows green for one of
+ * this node's signal groups. The report therefore reflects what the cabinet actually shows, not
+ * what was commanded. No lamp depends on this machine, and it sets no timers unless it has
+ * subscribers.
+ *
+ * Rejected alternatives:
+ * - Reporting from `holder.ts`. That machine knows only what it commanded.
+ * - Timing the stages on the operator's clock. The operator's client would have to track the
+ *   timescale.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -24,11 +30,12 @@ import {
 } from '../signal-control/status-subscribers.ts';
 
 /**
- * Stages and timescales that are remembered: those that are lit or still to come, and a few more.
+ * Maximum numbers of stages and timescales to retain: enough for the current and upcoming stages,
+ * plus a margin.
  */
 const TURNS_MAX = 8;
 const TIMESCALES_MAX = 4;
-/** How early a lamp may follow its stage, because clocks are a little off. In milliseconds. */
+/** Tolerance for a lamp that turns green before its stage starts, because of clock error. */
 const EARLY_MS = 100;
 
 export interface WitnessInput {
@@ -36,10 +43,10 @@ export interface WitnessInput {
   readonly intersection: Intersection | null;
 }
 
-/** A granted stage, with the groups of this node in it. */
+/** A granted stage, with the signal groups of this node that it includes. */
 interface Turn {
   readonly term: number;
-  /** On the timescale of the term. */
+  /** The stage's start time on the timescale of `term`. */
   readonly fromMs: number;
   readonly groups: readonly string[];
   readonly words: Pick<StatusMessage, 'stage' | 'plan' | 'call'>;
@@ -49,9 +56,9 @@ interface Turn {
 export interface Context extends WitnessInput {
   readonly subscribers: readonly Subscriber[];
   readonly turns: readonly Turn[];
-  /** Timescales minus the node's clock, the newest last. */
+  /** The offset of each timescale from the node's clock, with the newest last. */
   readonly offsets: readonly { readonly term: number; readonly offsetMs: number }[];
-  /** What the lamp driver reports. */
+  /** The lamp state that the lamp driver last reported. */
   readonly shown: Lamps | null;
 }
 
@@ -67,7 +74,7 @@ const WAKE_OVER = 'witness:over';
 const isOwn = ({ id, intersection }: Context, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
-/** The stages after a grant, which begins or extends one. */
+/** Updates the granted stages for a grant that starts or extends a stage. */
 const withGrant = (context: Context, { term, last, grants }: GrantRights): readonly Turn[] => {
   const { stage, plan, call, fromMs } = last;
   const own = grants.map(({ group }) => group).filter((group) => isOwn(context, group));
@@ -81,13 +88,16 @@ const withGrant = (context: Context, { term, last, grants }: GrantRights): reado
   return [...context.turns.filter((one) => !is(one)), turn].slice(-TURNS_MAX);
 };
 
-/** When a stage begins, on the node's clock; undefined if its timescale is not known here. */
+/**
+ * Returns a stage's start time on the node's clock, or undefined if this node has no offset for its
+ * timescale.
+ */
 const startOf = ({ offsets }: Context, { term, fromMs }: Turn): number | undefined => {
   const known = offsets.find((offset) => offset.term === term);
   return known && fromMs - known.offsetMs;
 };
 
-/** The stage that the lamps of this node follow now. */
+/** Returns the granted stage that this node's lamps are currently showing, if any. */
 const litTurn = (context: Context, at: number): Turn | undefined => {
   const begun = context.turns
     .map((turn) => ({ turn, startMs: startOf(context, turn) ?? Number.POSITIVE_INFINITY }))
@@ -98,7 +108,7 @@ const litTurn = (context: Context, at: number): Turn | undefined => {
 };
 
 const markReported = (turns: readonly Turn[], told: Turn | undefined): readonly Turn[] =>
-  turns.map((turn) => (turn === told ? { ...turn, isTold: true } : turn));
+  turns.map((turn): Turn => (turn === told ? { ...turn, isTold: true } : turn));
 
 const reportsOf = (
   context: Context,
@@ -112,8 +122,8 @@ const reportsOf = (
   });
 
 /**
- * Whether the called group is green already. For a preemption that counts only if the green is held
- * for it.
+ * True if the called signal group is already green. For a preemption, the green must also have been
+ * granted for that preemption.
  */
 const isServedNow = (context: Context, command: Command, call: string | undefined): boolean => {
   if (command.kind !== 'priority.call' && command.kind !== 'preempt.call') return false;
@@ -121,6 +131,16 @@ const isServedNow = (context: Context, command: Command, call: string | undefine
   return command.kind === 'priority.call' || command.id === call;
 };
 
+/**
+ * Reports to subscribed operators (`phases.ask`) which stage a node's lamps are showing at a shared
+ * intersection, and acknowledges their committed commands. Does not control any lamps, and does
+ * nothing unless the node's intersection is shared.
+ *
+ * @example
+ * ```ts
+ * const [start] = initialTransition(witnessMachine, { id: 'n1', intersection });
+ * ```
+ */
 export const witnessMachine = setup({
   types: {} as { input: WitnessInput; context: Context; events: Events; emitted: Emitted },
   guards: {
@@ -153,7 +173,10 @@ export const witnessMachine = setup({
     noteShown: assign(({ event }) => ({
       shown: event.type === 'lamps.shown' ? event.lamps : null,
     })),
-    /** Answers an operator at once, and reports changes for as long as the operator asked. */
+    /**
+     * Replies to an operator immediately, and subscribes the operator to changes for the requested
+     * duration.
+     */
     addSubscriber: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'phases.ask');
       const { at } = event;
@@ -161,7 +184,7 @@ export const witnessMachine = setup({
       const subscribers = withSubscriber(context.subscribers, subscriber, at);
       const lit = litTurn(context, at);
       const words = lit?.words ?? {};
-      // Earlier subscribers get this report too, before it counts as sent.
+      // Send the report to existing subscribers before marking the stage as reported.
       if (lit && !lit.isTold) {
         for (const told of reportsOf(context, at, { moment: 'lit', ...words })) enqueue.emit(told);
       }
@@ -188,8 +211,8 @@ export const witnessMachine = setup({
       tell({ moment: 'lit', ...lit, ...words });
     }),
     /**
-     * Reports once that a stage is lit. It wakes for the next one, because lamps may just stay
-     * green into it.
+     * Reports a lit stage once. Also sets a timer for the next stage, because the lamps may stay
+     * green across the stage change without any lamp event.
      */
     reportLitStage: enqueueActions(({ context, event, enqueue }) => {
       const { at } = event;
@@ -209,7 +232,7 @@ export const witnessMachine = setup({
   context: ({ input }) => ({ ...input, subscribers: [], turns: [], offsets: [], shown: null }),
   initial: 'absent',
   states: {
-    /** One node serves the whole intersection, or this node serves none. */
+    /** The intersection is not shared, or this node serves no intersection. */
     absent: { always: { guard: 'isShared', target: 'present' } },
     present: {
       initial: 'unwatched',
