@@ -1,48 +1,48 @@
-# Alert rules for Prometheus. docs/alarms.md explains each message, docs/metrics.md each metric.
+# Prometheus alerting rules. See docs/alarms.md for the messages and docs/metrics.md for the metrics.
 groups:
-  # Nothing ends these by itself: somebody has to go there.
+  # These conditions do not resolve on their own and require on-site action.
   - name: greenwave-urgent
     rules:
       - alert: GreenwaveLampsLatched
         expr: greenwave_lamps_latched == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.intersection }} flashes red after a fault of its lamps"
-          action: "Look at the lamps and repair the fault, then: greenwave clear {{ $labels.intersection }}"
+          summary: "{{ $labels.intersection }} is latched in flashing red after a lamp fault"
+          action: "Inspect the lamps and repair the fault, then run: greenwave clear {{ $labels.intersection }}"
       - alert: GreenwaveLampsMismatched
         expr: greenwave_alarm{alarm="lampsMismatched"} == 1
         labels: { severity: critical }
         annotations:
-          summary: "The lamp driver of {{ $labels.intersection }} has another description than {{ $labels.node }}"
-          action: "Give both the same district file, then restart the driver"
+          summary: "The lamp driver of {{ $labels.intersection }} and node {{ $labels.node }} have different intersection configurations"
+          action: "Deploy the same district file to the node and the lamp driver, then restart the lamp driver"
       - alert: GreenwaveNodeDown
         expr: greenwave_node_up == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} does not run"
-          action: "systemctl status greenwave-node@{{ $labels.intersection }}. After exit code 3 another node has its id"
+          summary: "Node {{ $labels.node }} is down"
+          action: "Run systemctl status greenwave-node@{{ $labels.intersection }}. Exit code 3 means that another node has the same id"
       - alert: GreenwaveLampDriverDown
         expr: greenwave_lamp_driver_up == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The lamp driver of {{ $labels.intersection }} does not run"
-          action: "systemctl status greenwave-lamps@{{ $labels.intersection }}"
+          summary: "The lamp driver of {{ $labels.intersection }} is down"
+          action: "Run systemctl status greenwave-lamps@{{ $labels.intersection }}"
       - alert: GreenwaveStoreFailed
         expr: greenwave_alarm{alarm="storeFailed"} == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} cannot write its store, and votes no more"
-          action: "Make room or replace the disk, then restart the node"
+          summary: "Node {{ $labels.node }} cannot write to its store and has stopped voting"
+          action: "Free up disk space or replace the disk, then restart the node"
       - alert: GreenwaveEntriesLost
         expr: greenwave_alarm{alarm="entriesLost"} == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} knows committed entries that the leader lacks: a store was put back from an old backup"
-          action: "Choose which of the two counts: docs/operations.md, Back up"
+          summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
+          action: "Discard or restore the lost entries, as described under Back up in docs/operations.md"
 
-  # These may end by themselves. They are told when they last.
+  # These conditions may resolve on their own, so the alerts fire only if they persist.
   - name: greenwave-lasting
     rules:
       - alert: GreenwaveLampsFlashing
@@ -50,33 +50,33 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.intersection }} flashes, because no node commands its lamps"
-          action: "Does its node run?"
+          summary: "{{ $labels.intersection }} is flashing because no node controls its lamps"
+          action: "Check that the intersection's node is running"
       - alert: GreenwaveNodeLost
         expr: max by (district, about) (greenwave_alarm{alarm="nodeLost"}) == 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.about }} has failed, say other nodes"
-          action: "See to its host and its network"
+          summary: "Other nodes report that {{ $labels.about }} has failed"
+          action: "Check the failed node's host and network connection"
       - alert: GreenwaveLeaderless
         expr: greenwave_node_up == 1 unless on (district, node) greenwave_leader_info
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} follows no leader"
-          action: "A majority of the voters is missing, or the network is divided"
+          summary: "Node {{ $labels.node }} has no leader"
+          action: "Check that a majority of the voters is running and that the network is not partitioned"
       - alert: GreenwaveSensorFailed
         expr: greenwave_sensors_failed > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} sensors of {{ $labels.intersection }} have failed"
-          action: "greenwave status names them"
+          summary: "{{ $value }} sensors at {{ $labels.intersection }} have failed"
+          action: "Run greenwave status to list the failed sensors"
       - alert: GreenwaveHostBusy
         expr: greenwave_event_loop_lateness_seconds > 0.5
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Timers of the {{ $labels.process }} of {{ $labels.intersection }} are {{ $value }} s late"
-          action: "The host is too busy"
+          summary: "The {{ $labels.process }} process of {{ $labels.intersection }} has an event loop lag of {{ $value }} s"
+          action: "The host is overloaded; reduce its load"

@@ -1,16 +1,16 @@
-/** Which detector serves which phase, and as what. */
+/** The detector configuration: the phase and function of each vehicle detector. */
 export interface Detector {
   readonly device: string;
   readonly phase: number;
   /**
-   * `Advance`: some hundred feet before the stop line. `Presence`: at the stop line. `Yellow_Red`:
-   * just behind it.
+   * The detector function. `Advance` is a few hundred feet upstream of the stop line, `Presence` is
+   * at the stop line, and `Yellow_Red` is just downstream of it.
    */
   readonly purpose: string;
-  /** The parameter of its events. */
+  /** The detector channel, which is the parameter of the detector's events. */
   readonly channel: number;
 }
 
-/** The purposes that measures use. Files may have others. */
+/** The detector functions that the measures use. A detector file may contain other functions. */
 export const PURPOSES = ['Advance', 'Presence', 'Yellow_Red'] as const;
 export type Purpose = (typeof PURPOSES)[number];

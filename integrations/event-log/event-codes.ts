@@ -1,8 +1,10 @@
 /**
- * The codes of events that measures count, by the Indiana Traffic Signal Hi Resolution Data Logger
- * Enumerations (2012), which TPF-5(377) took over. Codes from 300 are those of MAXTIME.
+ * Event codes from the Indiana Traffic Signal Hi Resolution Data Logger Enumerations (2012), which
+ * TPF-5(377) adopted. Codes of 300 and above are specific to MAXTIME.
  */
-/** The phase is served, from its green to the end of its red clearance. */
+/**
+ * The phase becomes active. It stays active from the start of green to the end of red clearance.
+ */
 export const PHASE_ON = 0;
 export const GREEN = 1;
 export const GAP_OUT = 4;
@@ -11,14 +13,14 @@ export const FORCE_OFF = 6;
 export const GREEN_END = 7;
 export const YELLOW = 8;
 export const YELLOW_END = 9;
-/** The red clearance begins. */
+/** Start of red clearance. */
 export const RED = 10;
 export const RED_CLEARANCE_END = 11;
 export const PHASE_OFF = 12;
 export const WALK = 21;
 export const PEDESTRIAN_CLEARANCE = 22;
 export const DONT_WALK = 23;
-/** Somebody waits for the phase. */
+/** A call is registered on the phase. */
 export const PHASE_CALL = 43;
 export const PHASE_CALL_END = 44;
 export const PEDESTRIAN_CALL = 45;
@@ -30,33 +32,35 @@ export const DETECTOR_STUCK_OFF = 86;
 export const DETECTOR_STUCK_ON = 87;
 export const DETECTOR_ERRATIC = 88;
 export const PEDESTRIAN_DETECTOR_OFF = 89;
-/** Somebody pushes the button. */
+/** A pedestrian push button is pressed. */
 export const PEDESTRIAN_DETECTOR_ON = 90;
 export const PREEMPT_CALL = 102;
 export const PREEMPT_END = 104;
-/** The signal begins to change for the call. */
+/** The controller starts the transition to serve the preemption call. */
 export const PREEMPT_ENTRY = 105;
-/** The called phase has its green. */
+/** The preemption dwell starts: the called phase is green. */
 export const PREEMPT_DWELL = 107;
-/** The signal goes back to its usual order. */
+/** The controller returns from preemption to its normal sequence. */
 export const PREEMPT_EXIT = 111;
 export const TRANSIT_CALL = 112;
 export const TRANSIT_CALL_END = 115;
 export const PATTERN_CHANGE = 131;
 export const CYCLE_LENGTH_CHANGE = 132;
 export const OFFSET_CHANGE = 133;
-/** That of phase 1; 15 more follow, and those of phases 17 to 32 from 203 on. */
+/**
+ * Split change of phase 1. Phases 2 to 16 use the next 15 codes, and phases 17 to 32 start at 203.
+ */
 export const SPLIT_CHANGE_FIRST = 134;
 export const SPLIT_CHANGE_17 = 203;
-/** What a cycle has beyond 255 s. */
+/** The part of the cycle length that exceeds 255 s. */
 export const MORE_CYCLE_LENGTH = 156;
-/** Its parameter is a `unitFlashStatus` of NTCIP 1202. */
+/** Flash status change. The parameter is an NTCIP 1202 `unitFlashStatus`. */
 export const FLASH_CHANGE = 173;
 export const CLOCK_UPDATED = 181;
 export const POWER_RESTORED = 184;
 export const ALARM_ON = 200;
 export const ALARM_OFF = 201;
-/** What follows is of single makers, and no sign that a log is complete. */
+/** Higher codes are vendor-specific, and are ignored when a log is checked for gaps. */
 export const STANDARD_CODE_MAX = 218;
 export const SPLIT_FIRST = 300;
 export const ACTUAL_CYCLE_LENGTH = 316;

@@ -1,4 +1,7 @@
-/** A log or a file of detectors cannot be read. The message names the place and the remedy. */
+/**
+ * Thrown when a log or detector file cannot be parsed. The message gives the location and the
+ * remedy.
+ */
 export class LogError extends Error {
   override readonly name = 'LogError';
 }

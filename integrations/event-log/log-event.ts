@@ -1,22 +1,24 @@
-/** One event of a cabinet's high-resolution log, whatever format it was written in. */
+/** An event in a controller's high-resolution log, independent of the file format. */
 export interface LogEvent {
   /**
-   * What the cabinet's clock showed, in milliseconds since 1970. Offsets to UTC are not applied:
+   * The controller's local time, in milliseconds since 1970. No UTC offset is applied, because
    * engineers compare signals by the time of day at the intersection.
    */
   readonly at: number;
-  /** The cabinet: `DeviceId` in logs and results. */
+  /** The controller id, which is `DeviceId` in logs and results. */
   readonly device: string;
-  /** What happened, by the Indiana enumerations. */
+  /** The event code in the Indiana enumerations. */
   readonly code: number;
-  /** To what: a phase, an overlap, a detector channel, a value. */
+  /** The phase, overlap, detector channel or value that the event refers to. */
   readonly parameter: number;
 }
 
-/** Codes and parameters are 16-bit numbers everywhere; what is outside is not an event. */
+/**
+ * Codes and parameters are 16-bit integers in all log formats. Rows with larger values are skipped.
+ */
 export const EVENT_NUMBER_MAX = 32_767;
 
-/** By time, then by code, parameter and device: equal events are neighbours. */
+/** Orders events by time, code, parameter and device, so that duplicates are adjacent. */
 export const compareEvents = (one: LogEvent, other: LogEvent): number =>
   one.at - other.at ||
   one.code - other.code ||

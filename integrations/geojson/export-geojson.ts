@@ -1,8 +1,9 @@
 /**
- * `greenwave export --geojson`: the map of a district for programs that draw maps, by RFC 7946.
+ * Implements `greenwave export --geojson`: exports the map of a district as GeoJSON (RFC 7946).
  *
- * A district file has metres, not degrees: its positions come from networks and plans with many
- * projections. So the user says where the first intersection is, and the others lie around it.
+ * A district file stores positions in metres, not degrees, because they come from networks and
+ * plans with different projections. The user therefore supplies the coordinates of the first
+ * intersection, and the other intersections are positioned relative to it.
  */
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
@@ -10,12 +11,12 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { presentStates } from './present-state.ts';
 
 const DEGREE_M = 111_320;
-/** Where a degree of longitude has no length. */
+/** Excludes the polar regions, where the length of a degree of longitude approaches zero. */
 const LATITUDE_MAX = 85;
 
 /**
- * `origin`: latitude and longitude of the first intersection, as in `50.1,8.6`. `status`: a file with
- * what `greenwave status --json` printed.
+ * Builds the GeoJSON text. `origin` is the latitude and longitude of the first intersection, such
+ * as `50.1,8.6`. `status` is a file that contains the output of `greenwave status --json`.
  */
 export const geojsonExport = (
   district: District,
@@ -66,16 +67,22 @@ export const geojsonExport = (
   return { text, count: features.length, noun: 'feature', warnings: [] };
 };
 
-/** From metres to [longitude, latitude]. Within a district, the earth is flat. */
+/**
+ * Returns a function that converts metres to [longitude, latitude], using a flat-earth
+ * approximation.
+ */
 const projection = ({ intersections: [first] }: District, origin = '') => {
   const [latitude = Number.NaN, longitude = Number.NaN, ...others] = origin
     .split(',')
     .map((part) => (part.trim() === '' ? Number.NaN : Number(part)));
   const isSound = Math.abs(latitude) <= LATITUDE_MAX && Math.abs(longitude) <= 180;
   if (!isSound || others.length > 0) {
-    const wrong = origin === '' ? 'the district has no latitudes' : `“${origin}” is no place`;
+    const wrong =
+      origin === ''
+        ? 'the district has no geographic coordinates'
+        : `“${origin}” is not a valid latitude and longitude`;
     throw new OperatorError(
-      `${wrong}: say where intersection ${first?.id} is, in degrees (--origin 50.11,8.68)`,
+      `${wrong}: specify the position of intersection ${first?.id} in degrees (--origin 50.11,8.68)`,
     );
   }
   const [x0, y0] = first?.position ?? [0, 0];

@@ -1,4 +1,4 @@
-/** Reads what `greenwave status --json` printed, to draw it on a map. */
+/** Reads the output of `greenwave status --json`, to add the live status to a map. */
 import { alarmText } from '../../protocol/alarm-rows.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
@@ -6,7 +6,7 @@ import { contentOf } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 const text = Type.String();
-/** A text or null. */
+/** A field that is a string or null. Its type is not validated. */
 const known = Type.Unknown();
 
 const statusSchema = Type.Object({
@@ -29,20 +29,23 @@ const statusSchema = Type.Object({
 });
 const isStatus = schemaCheck(statusSchema);
 
-/** An intersection at the time of the status. */
+/** The state of an intersection when the status was captured. */
 export interface PresentState {
-  /** The nodes that were heard. */
+  /** The intersection's nodes that appear in the status. */
   readonly nodes: readonly string[];
   readonly green: readonly string[];
   readonly alarms: readonly string[];
   readonly orders: readonly string[];
 }
 
-/** `-` is standard input. The result gives the state of an intersection of the district. */
+/**
+ * Reads a status file (`-` is standard input), and returns a look-up of each intersection's status.
+ */
 export const presentStates = (file: string, district: string) => {
   const status = statusIn(file);
   const heard = status.nodes.filter((one) => one.district === null || one.district === district);
-  if (heard.length === 0) throw new OperatorError(`${file}: it has no node of ${district}`);
+  if (heard.length === 0)
+    throw new OperatorError(`${file}: the status contains no node of ${district}`);
   return (id: string): PresentState => {
     const isHere = ({ intersection }: { readonly intersection: unknown }) => intersection === id;
     const nodes = heard.filter(isHere).map(({ node }) => node);
@@ -72,5 +75,5 @@ const statusIn = (file: string): Static<typeof statusSchema> => {
     value = undefined;
   }
   if (isStatus.isValid(value)) return value;
-  throw new OperatorError(`${file} is not what greenwave status --json prints`);
+  throw new OperatorError(`${file} is not the output of greenwave status --json`);
 };

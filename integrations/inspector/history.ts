@@ -1,15 +1,15 @@
 /**
- * What the inspector server keeps for viewers that connect late: the definition and the last
- * snapshot of each actor, and as many of the latest messages as fit a number of bytes. The oldest
- * messages are dropped first. Definitions and snapshots take at most half of the bytes.
+ * The inspector server's replay buffer for viewers that connect late. It holds the definition and
+ * last snapshot of each actor, and as many recent messages as fit in a byte limit. The oldest
+ * messages are dropped first. Definitions and snapshots may use at most half of the limit.
  */
 
-/** What a message costs in memory beside its own bytes. */
+/** The memory overhead of a message, in addition to its payload. */
 const OVERHEAD_BYTES = 128;
 const TYPES = new Set(['@xstate.actor', '@xstate.event', '@xstate.snapshot']);
 /**
- * Dropped messages are removed from the array a few thousand at a time, because shifting an array
- * one by one is slow.
+ * Dropped messages are removed from the array in batches of this size, because shifting an array
+ * one element at a time is slow.
  */
 const SPENT_MAX = 4096;
 const NOTHING = Buffer.alloc(0);
@@ -28,31 +28,31 @@ interface Actor {
   readonly snapshot: Buffer | undefined;
 }
 
-/** The message, or the reason why the bytes are none. */
+/** Parses a message. Returns the reason as a string if the message is invalid. */
 const messageIn = (bytes: Buffer): Message | string => {
   let value: unknown;
   try {
     value = JSON.parse(bytes.toString());
   } catch {
-    return 'what it said is not JSON';
+    return 'message is not valid JSON';
   }
-  if (typeof value !== 'object' || value === null) return 'what it said is not an object';
+  if (typeof value !== 'object' || value === null) return 'message is not a JSON object';
   const { type, sessionId } = value as Partial<Message>;
-  if (typeof type !== 'string' || !TYPES.has(type)) return 'the type of a message is not known';
-  return typeof sessionId === 'string' ? (value as Message) : 'a message names no actor';
+  if (typeof type !== 'string' || !TYPES.has(type)) return 'unknown message type';
+  return typeof sessionId === 'string' ? (value as Message) : 'message has no sessionId';
 };
 
 export class History {
   readonly #bytesMax: number;
   readonly #actors = new Map<string, Actor>();
   #actorBytes = 0;
-  /** Nodes whose connection ended, in the order in which it did. */
+  /** Disconnected nodes, in order of disconnection. */
   readonly #gone = new Set<string>();
   #messages: Buffer[] = [];
   #messageBytes = 0;
   /**
-   * How many messages at the front of the array are dropped, and the position of its first one in
-   * everything ever received.
+   * The number of dropped messages at the front of the array. `#start` is the position of the
+   * array's first element among all messages ever received.
    */
   #spent = 0;
   #start = 0;
@@ -61,7 +61,9 @@ export class History {
     this.#bytesMax = bytesMax;
   }
 
-  /** The first position that is kept, and the one after the last. */
+  /**
+   * The position of the oldest retained message. `end` is the position after the newest message.
+   */
   get first(): number {
     return this.#start + this.#spent;
   }
@@ -74,7 +76,7 @@ export class History {
     return place < this.first ? undefined : this.#messages[place - this.#start];
   }
 
-  /** The known actors, in the order in which they appeared. */
+  /** Returns the ids of the known actors, in order of registration. */
   actors(): string[] {
     return [...this.#actors.keys()];
   }
@@ -84,33 +86,34 @@ export class History {
   }
 
   /**
-   * Stores a message that a node sent about itself. Returns the reason when the message is
+   * Stores a message that a node sent about one of its actors. Returns the reason if the message is
    * rejected.
    */
   take(node: string, bytes: Buffer): string | undefined {
     const message = messageIn(bytes);
     if (typeof message === 'string') return message;
     const { type, sessionId: id } = message;
-    if (!id.startsWith(`${node}/`)) return `it speaks for ${id.slice(0, 100)}`;
+    if (!id.startsWith(`${node}/`))
+      return `message is about another node's actor: ${id.slice(0, 100)}`;
     this.#gone.delete(node);
-    // A copy, because the buffer belongs to a larger one that would stay in memory.
+    // Copy the bytes, because they are a slice of a larger buffer that would otherwise be retained.
     const copy = Buffer.from(bytes);
     const known = this.#actors.get(id);
     if (type === '@xstate.actor') {
-      // The actor was restarted: it moves behind the actors that appeared before.
+      // Delete any previous entry, so that a restarted actor moves to the end of the order.
       this.#forget(id);
       this.#set(id, { node, definition: copy, snapshot: undefined });
     } else if (type === '@xstate.snapshot' && known) this.#set(id, { ...known, snapshot: copy });
     this.#makeRoom();
     if (this.#actorBytes > this.#bytesMax / 2) {
       this.#forget(id);
-      return 'there are too many actors to remember';
+      return 'too many actors for the history size limit';
     }
     this.#append(copy);
     return undefined;
   }
 
-  /** The node disconnected: its actors that have not reported their end are shown as stopped. */
+  /** Handles the disconnection of a node by marking its active actors as stopped. */
   lose(node: string, t: number): void {
     this.#gone.add(node);
     for (const [id, actor] of this.#actors) {
@@ -145,8 +148,8 @@ export class History {
   }
 
   /**
-   * Actors of disconnected nodes are dropped to make room, those that disconnected first before
-   * others.
+   * Evicts the actors of disconnected nodes, in order of disconnection, until the actors fit their
+   * limit.
    */
   #makeRoom(): void {
     for (const node of this.#gone) {

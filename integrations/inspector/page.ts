@@ -1,7 +1,7 @@
 /**
- * The page of the local inspector server: it frames the hosted Stately inspector and forwards to it
- * what the server streams. The hosted page cannot send requests to this machine, and receives only
- * what it displays.
+ * The HTML page of the local inspector server. It embeds the hosted Stately inspector in an iframe
+ * and forwards the server's stream to it. The hosted inspector cannot send requests to this host,
+ * and receives only the data that it displays.
  */
 import { createHash } from 'node:crypto';
 
@@ -9,9 +9,9 @@ const style =
   'html, body, iframe { margin: 0; width: 100%; height: 100%; border: 0; display: block }';
 
 /**
- * The stream is opened again whenever the inspector reports that it is ready, and the server's
- * replay fills it: the page itself keeps nothing. Messages are accepted from the framed page alone,
- * checked by its origin.
+ * Builds the inline script. The script reopens the stream whenever the inspector reports that it is
+ * ready, and relies on the server's replay instead of buffering. It accepts messages only from the
+ * iframe, after checking their origin.
  */
 const scriptFor = (origin: string): string => `
 const inspector = document.querySelector('iframe');

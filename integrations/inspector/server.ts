@@ -1,11 +1,11 @@
 /**
- * The local inspector server. Nodes stream to it and may reconnect at any time; viewers get
- * everything that the history keeps. A node names itself by a header, which no browser can set, and
- * may send messages about its own actors only.
+ * The local inspector server. Nodes stream messages to it and may reconnect at any time. Viewers
+ * receive the whole retained history. A node identifies itself with a header that browsers cannot
+ * set, and may send messages only about its own actors.
  *
- * Not taken: `createInspectorServer` of `@statelyai/inspect`. It listens on all interfaces,
- * forwards what any client sends to all others, and keeps 200 messages, which ten nodes fill with
- * their definitions.
+ * `createInspectorServer` from `@statelyai/inspect` is not used because it listens on all
+ * interfaces, forwards any client's messages to all other clients, and retains only 200 messages,
+ * which the definitions of ten nodes already fill.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
@@ -18,20 +18,20 @@ import { History } from './history.ts';
 import { type Page, pageFraming } from './page.ts';
 import { Viewer } from './viewer.ts';
 
-/** How many nodes and viewers may be connected at a time. */
+/** Maximum numbers of concurrently connected nodes and viewers. */
 const NODES_MAX = 512;
 const VIEWERS_MAX = 16;
 const CONNECTIONS_MAX = NODES_MAX + 2 * VIEWERS_MAX;
-/** The longest message, in bytes. A node sends shorter ones, and a viewer has nothing to send. */
+/** Maximum message sizes, in bytes. Nodes send smaller messages, and viewers send none. */
 const NODE_PAYLOAD_MAX = 4 * 2 ** 20;
 const VIEWER_PAYLOAD_MAX = 1024;
 /**
- * How often connections are checked. A client that has not answered since the last check is
- * disconnected. In milliseconds.
+ * Interval between pings. A client that has not responded to the previous ping is disconnected. In
+ * milliseconds.
  */
 const LOOK_MS = 15_000;
 
-/** What the operator sees. */
+/** A server event that is reported to the operator. */
 export type News =
   | { readonly kind: 'nodeCame' | 'nodeWent'; readonly node: string }
   | { readonly kind: 'viewerCame'; readonly viewer: number }
@@ -40,9 +40,9 @@ export type News =
   | { readonly kind: 'refused'; readonly reason: string };
 
 export interface ServerOptions {
-  /** The memory for the history. */
+  /** The memory limit of the history. */
   readonly bytesMax: number;
-  /** The inspector that the page frames. */
+  /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
   readonly tell: (news: News) => void;
 }
@@ -56,12 +56,12 @@ export class InspectorServer {
   readonly #forViewers = new WebSocketServer(handshakeWith(VIEWER_PAYLOAD_MAX));
   readonly #nodes = new Map<string, WebSocket>();
   readonly #viewers = new Map<WebSocket, Viewer>();
-  /** Clients that have not answered since the last check. */
+  /** Clients that have not responded to the last ping. */
   readonly #silent = new Set<WebSocket>();
   #viewersEver = 0;
   /**
-   * Why a client was rejected last. The same reason is reported once, however often the client
-   * retries.
+   * The most recent rejection reason. A repeated reason is reported only once, because clients
+   * retry.
    */
   #refused = '';
   #looking: NodeJS.Timeout | undefined;
@@ -74,7 +74,7 @@ export class InspectorServer {
       const refusal = refusalOf(request);
       const isPage = request.url === '/' && ['GET', 'HEAD'].includes(request.method ?? '');
       if (refusal !== undefined) refuse(response, 403, `refused: ${refusal}`);
-      else if (!isPage) refuse(response, 404, 'there is one page here, and it is /');
+      else if (!isPage) refuse(response, 404, 'not found: the inspector is at /');
       else response.writeHead(200, this.#page.headers).end(this.#page.html);
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
@@ -82,8 +82,8 @@ export class InspectorServer {
   }
 
   /**
-   * Resolves with the port once the server listens; port 0 takes any free one. Rejects when the
-   * port is taken.
+   * Starts listening, and resolves with the port. Port 0 selects a free port. Rejects if the port
+   * is in use.
    */
   async listen(port: number): Promise<number> {
     this.#server.listen(port, '127.0.0.1');
@@ -104,7 +104,7 @@ export class InspectorServer {
     const node = nodeNameOf(request);
     const isFull =
       node === undefined ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
-    const refusal = refusalOf(request) ?? (isFull ? 'there are too many already' : undefined);
+    const refusal = refusalOf(request) ?? (isFull ? 'too many connections' : undefined);
     if (refusal !== undefined) {
       if (refusal !== this.#refused) this.#tell({ kind: 'refused', reason: refusal });
       this.#refused = refusal;
@@ -115,14 +115,16 @@ export class InspectorServer {
   }
 
   #hear(socket: WebSocket, node: string): void {
-    // A restarted node may connect before its former connection is known to be dead.
+    // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
     this.#nodes.set(node, socket);
     this.#tell({ kind: 'nodeCame', node });
     let refused = '';
     socket.on('message', (data, isBinary) => {
       if (this.#nodes.get(node) !== socket) return;
-      const reason = isBinary ? 'what it said is binary' : this.#history.take(node, data as Buffer);
+      const reason = isBinary
+        ? 'binary messages are not supported'
+        : this.#history.take(node, data as Buffer);
       if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
       else if (reason !== refused) this.#tell({ kind: 'refused', reason: `${node}: ${reason}` });
       refused = reason ?? refused;
@@ -142,7 +144,7 @@ export class InspectorServer {
     this.#tell({ kind: 'viewerCame', viewer });
     let reason: string | undefined;
     socket.on('message', () => {
-      reason ??= 'it speaks, and has only to listen';
+      reason ??= 'viewers must not send messages';
       socket.close(1008, reason);
     });
     this.#watch(socket, (why) => {
@@ -161,7 +163,7 @@ export class InspectorServer {
     });
     socket.on('pong', () => this.#silent.delete(socket));
     socket.on('close', () => {
-      if (this.#silent.delete(socket)) why ??= 'it did not answer';
+      if (this.#silent.delete(socket)) why ??= 'no response to ping';
       gone(why);
     });
   }
@@ -191,24 +193,26 @@ const handshakeWith = (maxPayload: number) => ({
 const OWN_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
 const NODE_NAME_LENGTH_MAX = 200;
 
-/** The host name without a port, because behind a tunnel the port may be any. */
+/**
+ * Strips the port from a `Host` header. The port is not checked, because a tunnel may use any port.
+ */
 const nameOf = (host: string): string => host.replace(/:\d+$/, '');
 
 /**
- * Why a request is rejected, if it is. Any web page can make a browser on this machine connect to
- * this server. The browser then names the page's origin (`Origin`), or another host than this one
- * (`Host`): both are rejected.
+ * Returns the reason for rejecting a request, or undefined if it is allowed. Any web page can make
+ * a local browser connect to this server. Such a request has a third-party `Origin` or `Host`
+ * header, and is rejected.
  */
 export const refusalOf = ({ headers }: IncomingMessage): string | undefined => {
   const { host = '', origin } = headers;
-  if (!OWN_NAMES.has(nameOf(host))) return `it asks for the host ${host.slice(0, 100)}`;
+  if (!OWN_NAMES.has(nameOf(host))) return `host not allowed: ${host.slice(0, 100)}`;
   if (origin !== undefined && origin !== `http://${host}`) {
-    return `it comes from a page of ${origin.slice(0, 100)}`;
+    return `origin not allowed: ${origin.slice(0, 100)}`;
   }
   return undefined;
 };
 
-/** The district and name that a node gives when it connects; undefined for a viewer. */
+/** Returns the district and node name from a node's handshake header, or undefined for a viewer. */
 export const nodeNameOf = ({ headers }: IncomingMessage): string | undefined => {
   const name = headers[NODE_HEADER];
   if (typeof name !== 'string') return undefined;

@@ -1,15 +1,15 @@
 /**
- * A viewer of the inspector server. It is sent all definitions, then all last snapshots, then the
- * kept messages from the oldest to the present.
+ * A viewer connected to the inspector server. The server sends it all actor definitions, then the
+ * last snapshots, and then the retained messages from oldest to newest.
  *
- * The server keeps only a position in the history for each viewer and has few bytes on the way to
- * it. So a viewer that does not read costs nothing more. When the next message for it has been
- * dropped, it starts again with the definitions.
+ * For each viewer, the server holds only a position in the history and a bounded send buffer, so a
+ * stalled viewer uses no additional memory. If the viewer's next message has been dropped from the
+ * history, the replay restarts with the definitions.
  */
 import WebSocket from 'ws';
 import type { History } from './history.ts';
 
-/** How many bytes may be on the way to a viewer before it has to read. */
+/** Maximum number of bytes buffered for a viewer before backpressure pauses sending. */
 const UNREAD_BYTES_MAX = 2 ** 20;
 
 type Part = { readonly id: string; readonly part: 'definition' | 'snapshot' };
@@ -20,7 +20,7 @@ export class Viewer {
   readonly #dropped: (count: number) => void;
   #greeting: Part[] = [];
   #greeted = 0;
-  /** Where the history ended when the definitions were begun. */
+  /** The end position of the history when the current replay of definitions started. */
   #since = 0;
   #place = 0;
   #isWaiting = false;
@@ -33,7 +33,10 @@ export class Viewer {
     this.pump();
   }
 
-  /** Sends as much as the viewer reads. To be called when there is more to send. */
+  /**
+   * Sends messages until the history is exhausted or the send buffer is full. Call it when the
+   * history grows.
+   */
   pump(): void {
     if (this.#isWaiting || this.#socket.readyState !== WebSocket.OPEN) return;
     for (let next = this.#next(); next; next = this.#next()) {
@@ -64,8 +67,8 @@ export class Viewer {
       const bytes = this.#nextGreeting();
       if (bytes) return bytes;
       this.#place = this.#history.first;
-      // Everything that was there at the beginning was dropped while the definitions were sent:
-      // start again.
+      // Restart the replay if messages newer than the definitions were dropped while the
+      // definitions were being sent.
       if (this.#place > this.#since) return this.#anew(this.#place - this.#since);
     }
     const missed = this.#history.first - this.#place;
@@ -82,7 +85,8 @@ export class Viewer {
   }
 
   /**
-   * The next definition or snapshot that still exists: an actor may have been dropped meanwhile.
+   * Returns the next definition or snapshot, skipping actors that have been evicted in the
+   * meantime.
    */
   #nextGreeting(): Buffer | undefined {
     for (let part = this.#greeting[this.#greeted]; part; part = this.#greeting[this.#greeted]) {

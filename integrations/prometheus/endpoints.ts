@@ -1,6 +1,7 @@
 /**
- * What `greenwave metrics` answers, and `greenwave up` beside its page: `/metrics` for Prometheus,
- * `/healthz` while the process runs, and `/readyz` when all that should run on this host does.
+ * The HTTP endpoints of `greenwave metrics`, which `greenwave up` also serves alongside the web UI:
+ * `/metrics` for Prometheus, `/healthz` for liveness, and `/readyz` for the readiness of all
+ * processes expected on this host.
  */
 import type { ServerResponse } from 'node:http';
 import type { District } from '../../protocol/district/whole-district.ts';
@@ -14,8 +15,8 @@ interface Answer {
 }
 
 /**
- * Returns the function that answers a request for a path, if the path is one of these. `nodes` should
- * run here, beside those that are found.
+ * Creates a request handler that returns true if it handled the path. `nodes` lists the nodes that
+ * are expected on this host, in addition to those that are discovered.
  */
 export const metricsEndpoints = (
   district: District,
@@ -30,7 +31,7 @@ export const metricsEndpoints = (
       return { code: 503, text: `${missing.join('\n')}\n` };
     },
     '/metrics': async () => {
-      // Loaded for those who ask: `greenwave up` mostly runs without a Prometheus.
+      // Imported lazily, because `greenwave up` usually runs without Prometheus.
       const { CONTENT_TYPE, exposition } = await import('./exposition.ts');
       return { code: 200, text: await exposition(await reader.read()), type: CONTENT_TYPE };
     },
@@ -46,14 +47,16 @@ export const metricsEndpoints = (
   };
 };
 
-/** Why this host is not ready, one reason a line. */
+/** Returns the reasons why this host is not ready, or an empty array if it is ready. */
 const missingAt = ({ nodes, drivers }: HostReading): string[] => {
-  if (nodes.length + drivers.length === 0) return ['no node and no lamp driver was found here'];
+  if (nodes.length + drivers.length === 0) return ['no node or lamp driver found on this host'];
   return [
     ...nodes.flatMap(({ id, isUp, status }) => {
-      if (!isUp) return `${id} does not answer`;
-      return status?.leader === undefined ? `${id} follows no leader` : [];
+      if (!isUp) return `${id} is not responding`;
+      return status?.leader === undefined ? `${id} has no leader` : [];
     }),
-    ...drivers.flatMap(({ id, isUp }) => (isUp ? [] : `the lamp driver of ${id} does not answer`)),
+    ...drivers.flatMap(({ id, isUp }) =>
+      isUp ? [] : `the lamp driver of ${id} is not responding`,
+    ),
   ];
 };

@@ -1,6 +1,6 @@
 /**
- * Writes the metrics of a host in Prometheus's text format. The registry is made anew for each
- * reading, so nothing remains of a peer or an alarm that is gone.
+ * Formats the metrics of a host in the Prometheus text exposition format. A new registry is created
+ * for each scrape, so that no stale series remain for removed peers or cleared alarms.
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { HostReading } from './host-reader.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads the nodes and lamp drivers of this host at their local sockets. Each read is short and has a
- * limit, so one that hangs delays nobody else.
+ * Queries the nodes and lamp drivers of this host over their Unix sockets. Each query is short and
+ * has a timeout, so a hung process cannot block the other queries.
  */
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -16,22 +16,22 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { type NodeStatus, readNodeStatus } from '../../protocol/host-status.ts';
 
-/** How long a node or a driver may take to answer. In milliseconds. */
+/** Maximum time to wait for a response from a node or lamp driver. In milliseconds. */
 const ANSWER_MS_MAX = 2_000;
-/** The longest status: that of a node in a view of a thousand. In bytes. */
+/** Maximum size of a status, enough for a node with 1,000 members in its view. In bytes. */
 const STATUS_BYTES_MAX = 1_000_000;
 
-/** A node or a lamp driver that runs here, or should. */
+/** The result of querying a node or lamp driver that runs, or is expected to run, on this host. */
 export interface Reading<Status> {
-  /** The node, or the intersection of a lamp driver. */
+  /** The node id, or the intersection id for a lamp driver. */
   readonly id: string;
   readonly intersection: string;
   readonly isUp: boolean;
-  /** Absent when it is down, or of a release that tells none. */
+  /** Absent if the process is down, or if its release does not report a status. */
   readonly status?: Status;
 }
 
-/** Everything that was read on this host at one moment. */
+/** The status of all nodes and lamp drivers on this host at one point in time. */
 export interface HostReading {
   readonly district: District;
   readonly nodes: readonly Reading<NodeStatus>[];
@@ -41,12 +41,12 @@ export interface HostReading {
 export class HostReader {
   readonly #district: District;
   /**
-   * Nodes that are expected here: those that were named, and all that have been found since. One that
-   * was found and is gone is down.
+   * The nodes expected on this host: those configured, plus all that have been discovered since. A
+   * discovered node that disappears is reported as down.
    */
   readonly #nodes: Set<string>;
   readonly #drivers = new Set<string>();
-  /** The processes of lamp drivers that do not know the question for their status, by socket. */
+  /** The PIDs of lamp drivers that do not support the status request, keyed by socket path. */
   readonly #silent = new Map<string, number>();
   #reading: Promise<HostReading> | undefined;
 
@@ -55,7 +55,7 @@ export class HostReader {
     this.#nodes = new Set(nodes);
   }
 
-  /** Reads all. Those who ask at the same time share one reading. */
+  /** Queries all nodes and lamp drivers. Concurrent calls share one query. */
   read(): Promise<HostReading> {
     this.#reading ??= this.#read().finally(() => {
       this.#reading = undefined;
@@ -93,8 +93,8 @@ export class HostReader {
   }
 
   /**
-   * Asks first who drives the lamps, because a driver of an earlier release writes an error for the
-   * second question. It is asked that only once.
+   * Requests the driver's PID before its status. A driver from an older release logs an error for a
+   * status request, so each such process receives the request only once.
    */
   async #readDriver(id: string): Promise<Reading<LampsStatus>> {
     const path = cabinetSocket(this.#district, id);
@@ -127,8 +127,8 @@ const isStatus = (line: LineFromDriver | undefined): line is LampsStatus =>
 type Hear<T> = (text: string, end: (result?: T) => void, say: (line: string) => void) => void;
 
 /**
- * Connects to a Unix socket, and gives each line to `hear` until that ends the exchange. Undefined
- * when nobody answers in time.
+ * Connects to a Unix socket, and passes each received line to `onLine` until the callback ends the
+ * exchange. Resolves with undefined on a timeout or connection failure.
  */
 const exchange = <T>(path: string, hear: Hear<T>, first = ''): Promise<T | undefined> =>
   new Promise((resolve) => {

@@ -1,7 +1,7 @@
 /**
- * Every metric of `greenwave metrics`: its name, its meaning and how it is read from a host. The
- * names follow Prometheus: base units, `_total` for what only grows. Alert rules, the dashboard and
- * people's own queries rely on names and labels, so they stay.
+ * Defines every metric of `greenwave metrics`: its name, its help text and how it is collected.
+ * Names follow the Prometheus conventions of base units and `_total` for counters. Names and labels
+ * must not change, because alert rules, the dashboard and users' queries depend on them.
  */
 import type { LampsStatus } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
 export type Sample = readonly [labels: Labels, value: number];
 
 export interface Metric {
-  /** A counter only grows, and begins at 0 with its process. */
+  /** A counter is monotonic, and resets to 0 when its process restarts. */
   readonly kind: 'gauge' | 'counter';
   readonly help: string;
   readonly labels: readonly string[];
@@ -27,7 +27,7 @@ type OfNode = (status: NodeStatus) => readonly Sample[] | number | undefined;
 const samplesOf = (found: ReturnType<OfNode>): readonly Sample[] =>
   typeof found === 'number' ? [[{}, found]] : (found ?? []);
 
-/** A metric of each node that answers. */
+/** Defines a metric that is exported for each responding node. */
 const ofNode = (
   kind: Metric['kind'],
   help: string,
@@ -46,7 +46,7 @@ const ofNode = (
     ),
 });
 
-/** A metric of each intersection whose lamp driver tells its status. */
+/** Defines a gauge that is exported for each intersection whose lamp driver reports its status. */
 const ofLamps = (
   help: string,
   read: (status: LampsStatus['intersections'][number]) => number,
@@ -63,8 +63,8 @@ const ofLamps = (
 });
 
 /**
- * A metric of each process. A driver of several intersections is one process: it has the label of the
- * first.
+ * Defines a metric that is exported for each process. A lamp driver that serves several
+ * intersections is one process, and is labelled with its first intersection.
  */
 const ofProcess = (
   kind: Metric['kind'],
@@ -97,7 +97,7 @@ const orderLabels = ({ order, of = '' }: { order: string; of?: string }): Labels
 export const metricTable: Readonly<Record<string, Metric>> = {
   greenwave_node_up: {
     kind: 'gauge',
-    help: '1 if the node answers. It is expected if it was named, or has answered before.',
+    help: '1 if the node responds. Exported for nodes that are listed on the command line or have responded before.',
     labels: NODE,
     of: ({ district, nodes }) =>
       nodes.map(({ id: node, intersection, isUp }) => [
@@ -107,23 +107,23 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   },
   greenwave_lamp_driver_up: {
     kind: 'gauge',
-    help: '1 if the lamp driver of the intersection answers.',
+    help: '1 if the lamp driver of the intersection responds.',
     labels: CABINET,
     of: ({ district, drivers }) =>
       drivers.map(({ id, isUp }) => [{ district: district.name, intersection: id }, Number(isUp)]),
   },
   greenwave_lamps_flashing: ofLamps(
-    '1 if the lamps flash, because no node commands them or after a fault, and not by order.',
+    '1 if the lamps are flashing after a fault or because no node controls them. Excludes flashing ordered by an operator.',
     ({ mode, ordered }) =>
       Number(mode === 'latched' || (mode === 'flashing' && ordered === undefined)),
   ),
   greenwave_lamps_latched: ofLamps(
-    '1 if the lamps flash red after a fault, until an operator has looked.',
+    '1 if the lamps are latched in flashing red after a fault, until an operator clears the latch.',
     ({ mode }) => Number(mode === 'latched'),
   ),
   greenwave_alarm: ofNode(
     'gauge',
-    '1 for each standing alarm of the node. `about` is an intersection, a sensor or another node.',
+    '1 for each active alarm of the node. `about` is the affected intersection, sensor or peer.',
     ({ alarms }) =>
       alarms.map(({ alarm, about = '', by }) => [
         { alarm, about, acknowledged: String(by !== undefined) },
@@ -133,13 +133,13 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_order: ofNode(
     'gauge',
-    '1 for each order that stands at the intersection, such as `flash` or `sensor`.',
+    '1 for each active operator order at the intersection, such as `flash` or `sensor`.',
     ({ orders = [] }) => orders.map((order) => [orderLabels(order), 1]),
     ['order', 'of'],
   ),
   greenwave_order_end_timestamp_seconds: ofNode(
     'gauge',
-    'When the order ends, in Unix time. Absent if another order has to end it.',
+    'Expiry time of the operator order, in Unix time. Absent if the order does not expire.',
     ({ orders = [] }) =>
       orders.flatMap((order): Sample[] =>
         order.untilMs === undefined ? [] : [[orderLabels(order), order.untilMs / 1000]],
@@ -148,99 +148,104 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_mode_info: ofNode(
     'gauge',
-    '1 for the control mode of the last stage that turned green.',
+    '1 for the control mode of the stage that most recently turned green.',
     ({ mode }) => (mode === undefined ? undefined : [[{ mode }, 1]]),
     ['mode'],
   ),
   greenwave_leader_info: ofNode(
     'gauge',
-    '1 for the leader that the node follows. Absent while it follows none.',
+    "1 for the node's current leader. Absent while the node has no leader.",
     ({ leader }) => (leader === undefined ? undefined : [[{ leader }, 1]]),
     ['leader'],
   ),
   greenwave_nodes_in_view: ofNode(
     'gauge',
-    'Nodes in the view of the node, with itself.',
+    "Number of nodes in the node's membership view, including the node itself.",
     ({ inView }) => inView,
   ),
   greenwave_nodes_expected: {
     kind: 'gauge',
-    help: 'Nodes that the district file expects.',
+    help: 'Number of nodes expected by the district file.',
     labels: ['district'],
     of: ({ district }) => {
       const named = new Set(district.intersections.flatMap(nodesOf)).size;
       return [[{ district: district.name }, district.expect ?? named]];
     },
   },
-  greenwave_term: ofNode('gauge', 'Term of the cluster, as the node knows it.', ({ term }) => term),
+  greenwave_term: ofNode('gauge', "The node's current Raft term.", ({ term }) => term),
   greenwave_commit_index: ofNode(
     'gauge',
-    'Index of the last entry that the node knows to be committed.',
+    'Index of the last log entry that the node knows to be committed.',
     ({ commit }) => commit,
   ),
   greenwave_elections_total: ofNode(
     'counter',
-    'Leaders whose election the node has seen.',
+    'Number of leader elections that the node has observed.',
     ({ elections }) => elections,
   ),
   greenwave_peer_phi: ofNode(
     'gauge',
-    'How much the silence of a peer speaks for its failure. From 8 on it is suspected.',
+    'Suspicion level of the phi accrual failure detector for a peer. The peer is suspected at 8 or above.',
     ({ phi }) => eachOf('peer', phi),
     ['peer'],
   ),
   greenwave_clock_bound_seconds: ofNode(
     'gauge',
-    'How exactly the node knows the time of the cluster. Absent while it knows nothing of it.',
+    "Error bound of the node's estimate of cluster time. Absent while the node is not synchronised.",
     ({ clockBoundMs }) => clockBoundMs && clockBoundMs / 1000,
   ),
   greenwave_greens_total: ofNode(
     'counter',
-    'Stages that turned green, by control mode.',
+    'Number of stages that turned green, by control mode.',
     ({ greens }) => eachOf('mode', greens),
     ['mode'],
   ),
   greenwave_green_ends_total: ofNode(
     'counter',
-    'Greens that ended: nobody came any more (`gapOut`), the maximum was reached (`maxOut`), or the plan, a call or others went first (`forceOff`).',
+    'Number of greens that ended, by reason: no more traffic (`gapOut`), maximum green reached (`maxOut`), ' +
+      'or ended by the plan, a call or competing demand (`forceOff`).',
     ({ greenEnds }) => eachOf('reason', greenEnds),
     ['reason'],
   ),
-  greenwave_sensors: ofNode('gauge', 'Sensors of the intersection.', ({ sensors }) => sensors),
+  greenwave_sensors: ofNode(
+    'gauge',
+    'Number of sensors at the intersection.',
+    ({ sensors }) => sensors,
+  ),
   greenwave_sensors_failed: ofNode(
     'gauge',
-    'Sensors that are silent, always occupied, or report the impossible.',
+    'Number of sensors that are unresponsive, are stuck occupied, or report implausible values.',
     ({ failedSensors }) => failedSensors,
   ),
   greenwave_messages_rejected_total: ofNode(
     'counter',
-    'Rejected messages, by the kinds of docs/alarms.md.',
+    'Number of rejected messages, by reason. docs/alarms.md lists the reasons.',
     ({ rejected }) => eachOf('reason', rejected),
     ['reason'],
   ),
   greenwave_sent_bytes_total: ofNode(
     'counter',
-    'Bytes of all messages that the node sent.',
+    'Total size of the messages that the node has sent.',
     ({ sentBytes }) => sentBytes,
   ),
   greenwave_received_bytes_total: ofNode(
     'counter',
-    'Bytes of all messages that the node received and accepted.',
+    'Total size of the messages that the node has received and accepted.',
     ({ receivedBytes }) => receivedBytes,
   ),
   greenwave_event_loop_lateness_seconds: ofProcess(
     'gauge',
-    'The greatest lateness of a regular timer in the last minute or two.',
+    'Maximum event loop lag in the last one to two minutes, measured with a periodic timer.',
     ({ lateMs }) => lateMs / 1000,
   ),
   greenwave_process_cpu_seconds_total: ofProcess(
     'counter',
-    'Processor time of the process.',
+    'CPU time used by the process.',
     ({ cpuS }) => cpuS,
   ),
   greenwave_process_resident_memory_bytes: ofProcess(
     'gauge',
-    'Memory of the process.',
+    'Resident memory of the process.',
     ({ memoryBytes }) => memoryBytes,
   ),
 };

@@ -6,14 +6,14 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { listenFrom, refuse, rejectionOf, requestTimeouts } from '../../runtime/http/local-http.ts';
 import { metricsEndpoints } from './endpoints.ts';
 
-/** Enough for a few Prometheus servers and probes, each with a connection that it keeps. */
+/** Enough for a few Prometheus servers and health probes, each with a persistent connection. */
 const CONNECTIONS_MAX = 32;
 
 export interface MetricsServerOptions {
-  /** The nodes that should run on this host. If empty, all nodes that are found. */
+  /** The nodes expected on this host, in addition to those that are discovered. */
   readonly nodes: readonly string[];
   readonly host: string;
-  /** 0 selects a free port. */
+  /** The port to listen on. 0 selects a free port. */
   readonly port: number;
 }
 
@@ -32,7 +32,8 @@ export const serveMetrics = async (
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
   const at = await listenFrom(server, host, { first: port, tries: 1 });
-  if (at === undefined) throw new OperatorError(`port ${port} is taken; name another by --port`);
+  if (at === undefined)
+    throw new OperatorError(`port ${port} is in use; choose another port with --port`);
   const names = [`${host}:${at}`, ...(host === '127.0.0.1' ? [`localhost:${at}`] : [])];
   server.on('request', (request, response) => {
     const rejection = rejectionOf(request, names);

@@ -1,36 +1,46 @@
 /**
- * Reads how a controller of a UTDF file follows its sensors: which phases are coordinated, which gaps
- * end a green, and where the sensors lie. Fixed programs need none of it.
+ * Reads the actuation settings of the controllers in a UTDF file: the coordinated phases, the
+ * vehicle extension times and the detector positions. Pretimed programs do not need these settings.
  */
 import { type Controller, controllersOf, type Phase } from './controllers.ts';
 import { unitsOf } from './streets.ts';
 import { readTables, type Tables } from './tables.ts';
 
 export interface ActuatedPhase extends Phase {
-  /** A green ends when no vehicle has come for this long. Undefined where the file has none. */
+  /**
+   * The vehicle extension (`VehExt`): the green gaps out after this time without an actuation.
+   * Undefined if the file has no value.
+   */
   readonly gapS: number | undefined;
-  /** The gap becomes shorter while others wait. */
+  /**
+   * True if gap reduction is enabled: the allowed gap shrinks while a conflicting call is waiting.
+   */
   readonly isGapReduced: boolean;
-  /** The green may also use what phases before it have left over. */
+  /**
+   * True for a fixed force-off (`InhibitMax`): the phase may use time left over by earlier phases.
+   */
   readonly isForcedOffByClock: boolean;
 }
 
 export interface ActuatedController extends Controller {
   readonly isPretimed: boolean;
   readonly phases: readonly ActuatedPhase[];
-  /** The phases from which the offset counts. */
+  /** The phases to which the offset is referenced. */
   readonly referencePhases: readonly number[];
-  /** How far sensors reach from the stop line, by the kind of lane. In metres. */
+  /**
+   * The distance from the stop line to the leading detector, for left-turn and other lanes. In
+   * metres.
+   */
   readonly sensorsM: { readonly left: number; readonly other: number };
 }
 
 const PRETIMED = 0;
-/** Synchro’s own, in metres: 50 feet. */
+/** Synchro’s default leading detector distance of 50 feet, in metres. */
 const SENSOR_M = 15.24;
 
 /**
- * The controllers of a UTDF file by their ids, with the timing of a plan. Throws `SynchroError` when
- * the file is incomplete.
+ * Reads the controllers of a UTDF file, keyed by id, with the timing of one plan. Throws
+ * `SynchroError` if the file is incomplete.
  */
 export const actuatedControllers = (
   text: string,
@@ -63,7 +73,7 @@ const actuationOf = (tables: Tables, controller: Controller): ActuatedController
   };
 };
 
-/** Two phases are written as one number: 206 is 2 and 6. */
+/** Decodes `Reference Phase`, which packs two phases into one number: 206 means phases 2 and 6. */
 const referencesIn = (filed: number): number[] =>
   [Math.floor(filed / 100), filed % 100].filter((phase) => phase > 0);
 

@@ -1,10 +1,10 @@
 /**
- * Reads what each controller of a UTDF file does: its phases with rings and barriers, and the
- * movements that they serve. One controller may serve several nodes.
+ * Reads the controllers of a UTDF file: their phases, rings and barriers, and the movements that
+ * each phase serves. One controller may serve several Synchro nodes.
  */
 import { type Records, SynchroError, type Tables } from './tables.ts';
 
-/** A phase of a ring. `startS` counts from the controller’s own start of the cycle. */
+/** A phase in a ring. `startS` is relative to the start of the controller’s local cycle. */
 export interface Phase {
   readonly number: number;
   readonly barrier: number;
@@ -16,24 +16,29 @@ export interface Phase {
   readonly startS: number;
   readonly splitS: number;
   readonly recall: number;
-  /** Walk, and the flashing time in which people leave. Zero without pedestrians. */
+  /**
+   * The walk time. `flashingDontWalkS` is the pedestrian clearance. Both are 0 without a pedestrian
+   * phase.
+   */
   readonly walkS: number;
-  readonly leaveS: number;
+  readonly flashingDontWalkS: number;
 }
 
 export type Turn = 's' | 'r' | 'l' | 't';
 
-/** A way over a node. Traffic with the heading `nb` drives north before it turns. */
+/** A movement through a Synchro node. Heading `nb` means northbound before the turn. */
 export interface Movement {
   readonly node: string;
   readonly heading: Heading;
   readonly turn: Turn;
-  /** The nodes before and after it. */
+  /** The upstream node. `to` is the downstream node. */
   readonly from: string;
   readonly to: string;
-  /** The point of the compass of the street to `to`, if the file has it. Streets may meet at any angle. */
+  /**
+   * The compass direction of the exit leg, if the file specifies it. Streets may meet at any angle.
+   */
   readonly exit: string | undefined;
-  /** Phases with a protected, and with a permissive green. */
+  /** The protected phases of the movement. `permittedBy` lists its permitted phases. */
   readonly protectedBy: readonly number[];
   readonly permittedBy: readonly number[];
 }
@@ -48,7 +53,7 @@ export interface Controller {
   readonly movements: readonly Movement[];
 }
 
-/** The headings of UTDF’s columns, and the point of the compass from which such traffic comes. */
+/** Maps each UTDF direction of travel to the compass direction of its approach. */
 export const HEADINGS = {
   nb: 'S',
   sb: 'N',
@@ -63,13 +68,13 @@ export type Heading = keyof typeof HEADINGS;
 
 const TURNS: Readonly<Record<string, Turn>> = { t: 's', r: 'r', r2: 'r', l: 'l', l2: 'l', u: 't' };
 const COLUMN = /^(nb|sb|eb|wb|ne|nw|se|sw)(t|r2?|l2?|u)$/;
-/** The turns on a lane straight ahead, by the values of `Shared`. */
+/** The turns that share the through lane, indexed by the value of `Shared`. */
 const SHARED = ['', 'l', 'r', 'lr'];
-/** A movement has up to four phases of either kind. */
+/** A movement has up to four protected phases and up to four permitted phases. */
 const PLACES = [1, 2, 3, 4];
 const COORDINATED = 3;
 
-/** The controllers in the order of the file. Throws `SynchroError` where a value is missing. */
+/** Reads the controllers in file order. Throws `SynchroError` if a required value is missing. */
 export const controllersOf = (tables: Tables): Controller[] =>
   [...tables.timeplans].flatMap(([id, plan]) => {
     const records = tables.phases.get(id);
@@ -92,7 +97,7 @@ export const controllersOf = (tables: Tables): Controller[] =>
     };
   });
 
-/** `Node 0`, `Node 1` and so on name the nodes that a controller serves. */
+/** Returns the nodes that a controller serves, from the records `Node 0`, `Node 1` and so on. */
 const nodesOf = (plan: Records, id: string): string[] => {
   const named = [...plan]
     .filter(([name]) => /^node\d+$/.test(name))
@@ -112,7 +117,8 @@ const phasesOf = ({ number }: Tables, { id, records, cycleS, offsetS }: Timed): 
   [...(records.get('brp') ?? missing(`node ${id} has no BRP in [Phases]`))].flatMap(
     ([column, brp]) => {
       const value = (name: string) => number(records.get(name)?.get(column));
-      // Every column has a place in the rings. Only those with times are in use.
+      // Every phase column has a barrier, ring and position (BRP), but only those with timings are
+      // used.
       if (!/^d\d+$/.test(column) || value('mingreen') === undefined) return [];
       const phase = Number(column.slice(1));
       const needed = (name: string, label: string) =>
@@ -138,7 +144,7 @@ const phasesOf = ({ number }: Tables, { id, records, cycleS, offsetS }: Timed): 
         minGreenS: needed('mingreen', 'MinGreen'),
         startS: within(startS, cycleS),
         recall: value('recall') ?? 0,
-        leaveS: walkS > 0 ? (value('dontwalk') ?? 0) : 0,
+        flashingDontWalkS: walkS > 0 ? (value('dontwalk') ?? 0) : 0,
       };
     },
   );
@@ -163,7 +169,8 @@ const movementsOf = (
     if (heading === undefined || turn === undefined) return [];
     const protectedBy = phasesIn(column, 'phase');
     const ownPermitted = phasesIn(column, 'permphase');
-    // A turn without phases of its own yields on the lane that it shares with the traffic ahead.
+    // A turn without its own phases is permitted during the phases of the through lane that it
+    // shares.
     const isSharing =
       protectedBy.length + ownPermitted.length === 0 && sharersOf(`${heading}t`).includes(turn);
     const permittedBy = isSharing ? phasesIn(`${heading}t`, 'phase') : ownPermitted;
@@ -187,7 +194,7 @@ const missing = (what: string): never => {
   throw new SynchroError(`${what}; export the file again with all timings`);
 };
 
-/** To the millisecond. */
+/** Rounds seconds to the nearest millisecond. */
 export const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
 export const within = (seconds: number, cycleS: number): number => {

@@ -1,6 +1,7 @@
 /**
- * Finds phases that would let traffic cross. What may be green together follows from rings and
- * barriers, so a wrong number in the file would otherwise become a gap in the table of conflicts.
+ * Finds conflicting movements that have protected greens at the same time. Compatible phases are
+ * derived from rings and barriers, so without this check a wrong number in the file would leave a
+ * conflict out of the conflict matrix.
  */
 
 import { COMPASS } from '../../runtime/import/group-names.ts';
@@ -11,11 +12,16 @@ const POINTS: readonly string[] = COMPASS;
 
 export interface Crossing {
   readonly movements: readonly [Movement, Movement];
-  /** One of them turns on the round green of the traffic straight ahead, so it yields by law. */
+  /**
+   * True if one movement turns on the circular green of its through traffic, and so must yield by
+   * law.
+   */
   readonly isSettled: boolean;
 }
 
-/** The movements whose protected greens would stand together although their ways cross. */
+/**
+ * Returns the pairs of movements whose paths cross and whose protected greens can be concurrent.
+ */
 export const crossingGreens = ({ movements, phases }: Controller): Crossing[] => {
   const running = ({ protectedBy }: Movement) =>
     phases.filter(({ number }) => protectedBy.includes(number));
@@ -37,7 +43,10 @@ export const crossingGreens = ({ movements, phases }: Controller): Crossing[] =>
   );
 };
 
-/** Traffic keeps right: on each arm it enters before the middle and leaves after it, clockwise. */
+/**
+ * True if the paths of two movements cross. Assumes right-hand traffic: going clockwise around the
+ * node, each leg's entry comes before its exit.
+ */
 const doCross = (one: Movement, other: Movement): boolean => {
   if (one.node !== other.node || one.heading === other.heading) return false;
   const [from, to, otherFrom, otherTo] = [one, other].flatMap((movement) => [

@@ -64,17 +64,20 @@ export const importSynchro = async (
 /** Throws `OperatorError` if both a single plan and additional plan files are requested. */
 export const assertPlanOptions = ({ plan, planFiles = [] }: SynchroImportOptions): void => {
   if (plan === undefined || planFiles.length === 0) return;
-  throw new OperatorError('--plan takes one plan alone: leave it out, or name one file');
+  throw new OperatorError(
+    '--plan cannot be used with several files; omit --plan, or specify one file',
+  );
 };
 
 /** Detects a UTDF file by its content. Throws `OperatorError` if the file cannot be read. */
 export const isUtdfFile = (file: string): Promise<boolean> =>
   withImportErrors(file, [], async () => isUtdf(await readFirstChunk(file)));
 
-/** Creates the error for a file in another format among several files to import. */
+/** Creates the error for a multi-file import that includes a file that is not in UTDF format. */
 export const notUtdfError = (file: string): OperatorError =>
   new OperatorError(
-    `only Synchro’s files can be imported together, and ${file} is none; name one file, and the output with -o`,
+    `only Synchro UTDF files can be imported together, and ${file} is not a UTDF file; ` +
+      'specify one input file, and set the output file with -o',
   );
 
 const defaultPlanId = (file: string): string =>
@@ -86,7 +89,8 @@ const readTimingPlans = async (file: string): Promise<TimingPlan[]> => {
   if (!(await isUtdfFile(file))) throw notUtdfError(file);
   return withImportErrors(file, [SynchroError], async () => {
     const tables = readTables(await utdfText(file));
-    if (controllersOf(tables).length === 0) throw new SynchroError('it has no signals');
+    if (controllersOf(tables).length === 0)
+      throw new SynchroError('the file has no signal controllers');
     return timingPlansOf(tables, defaultPlanId(file));
   });
 };

@@ -1,6 +1,7 @@
 /**
- * Makes a district of a UTDF file, in which Synchro keeps streets and signal timing: one intersection
- * for each controller, with the phases, ambers, clearances, cycle and offset of the file.
+ * Converts a UTDF file, Synchro's format for street networks and signal timing, into a district.
+ * Each controller becomes one intersection with the file's phases, amber and red clearance times,
+ * cycle length and offset.
  */
 import { CITY_INTERSECTIONS_MAX, type Timetable } from '../../protocol/district/district.ts';
 import { timetableProblems } from '../../protocol/district/timetable.ts';
@@ -19,20 +20,30 @@ import { readTables, SynchroError, type Tables } from './tables.ts';
 import { districtPlans, type TimingPlan, timingPlansOf } from './timing-plans.ts';
 
 export interface UtdfOptions extends Named {
-  /** The only timing plan to import. Default: the first, and of the others what fits to it. */
+  /**
+   * The only timing plan to import. Default: the first plan, plus the compatible parts of the other
+   * plans.
+   */
   readonly plan?: string;
-  /** Plans from other files of the same streets, and the id of this file’s plan if it has none. */
+  /**
+   * Timing plans from other files for the same network. `ownId` is the id for this file’s plan if
+   * it has none.
+   */
   readonly more?: { readonly ownId: string; readonly plans: readonly TimingPlan[] };
 }
 
-/** Throws `SynchroError` when the file is incomplete or has no signals. */
+/**
+ * Converts UTDF text into a district. Throws `SynchroError` if the file is incomplete or has no
+ * signal controllers.
+ */
 export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions): Import => {
   const tables = readTables(text, plan);
   const controllers = controllersOf(tables);
-  if (controllers.length === 0) throw new SynchroError('it has no signals');
+  if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');
   if (controllers.length > CITY_INTERSECTIONS_MAX) {
     throw new SynchroError(
-      `it has ${controllers.length} controllers, and a city has at most ${CITY_INTERSECTIONS_MAX}; export a part of the city`,
+      `the file has ${controllers.length} controllers, but a city can have at most ${CITY_INTERSECTIONS_MAX}; ` +
+        'export a part of the network',
     );
   }
   const warnings = plansLeft(tables, plan !== undefined);
@@ -41,14 +52,22 @@ export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions):
     const { id, nodes } = controller;
     const lamps = lampsOf(controller);
     if (lamps.length === 0) {
-      warnings.push({ place: id, message: 'has no phase that serves anybody; it is left out' });
+      warnings.push({
+        place: id,
+        message: 'skipped because none of its phases serves vehicles or pedestrians',
+      });
       return [];
     }
     const crossings = crossingGreens(controller);
     for (const { movements, isSettled } of crossings) {
       const [one, other] = movements.map(nameOf);
-      const end = isSettled ? 'whoever turns yields on a round green' : 'it is left out';
-      warnings.push({ place: id, message: `${one} and ${other} cross in the same phase: ${end}` });
+      const end = isSettled
+        ? 'turning traffic yields on a circular green'
+        : 'the controller is skipped';
+      warnings.push({
+        place: id,
+        message: `${one} and ${other} conflict but are green at the same time: ${end}`,
+      });
     }
     if (crossings.some(({ isSettled }) => !isSettled)) return [];
     served.push({ id, nodes, lamps });
@@ -67,17 +86,20 @@ export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions):
   return { district: { ...district, plans: [...filed.plans] }, warnings };
 };
 
-/** A district has one set of stages and ambers, and each plan of Synchro has its own. */
+/**
+ * Returns a warning that the file has other timing plans. They may not be importable in full,
+ * because a district has one set of stages and amber times, while each Synchro plan has its own.
+ */
 const plansLeft = ({ plans, plan }: Tables, isWanted: boolean): Warning[] => {
   const others = plans.filter((id) => id !== plan);
   if (plan === undefined || others.length === 0) return [];
   const message = isWanted
-    ? `is imported; the file also has ${others.join(', ')}`
-    : `is imported, and what fits to it of ${others.join(', ')} (--plan ID takes one alone)`;
+    ? `imported; the file also contains ${others.join(', ')}`
+    : `imported, along with the compatible parts of ${others.join(', ')} (use --plan ID to import only one plan)`;
   return [{ place: `timing plan ${plan}`, message }];
 };
 
-/** As in the columns of the file: `NBT`. */
+/** Formats a movement as in the UTDF column headers, such as `NBT`. */
 const nameOf = ({ heading, turn }: Movement): string =>
   `${heading}${turn === 's' ? 't' : turn}`.toUpperCase();
 
@@ -96,17 +118,25 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   const problem = vehicles
     ? `the splits are too short for the minimum green of ${vehicles}`
     : timetable && timetableProblems({ groups, ...relations }, timetable)[0]?.message;
-  if (problem) warn(`its timing cannot be run to the second (${problem}); stages remain`);
+  if (problem)
+    warn(
+      `the timing cannot be reproduced exactly (${problem}); only the stage sequence is imported`,
+    );
   else if (crossings) {
-    warn(`the splits are too short for Walk and DontWalk of ${crossings}: red under fixed control`);
+    warn(
+      `the splits are too short for Walk and DontWalk of ${crossings}, ` +
+        'which will stay red under fixed-time control',
+    );
   }
   const skipped = timetable && !problem ? skippedIn(timetable, controller, lamps) : [];
   if (skipped.length > 0) {
     warn(
-      `the splits are too short for the minimum green of ${skipped.join(', ')}: skipped under fixed control`,
+      `the splits are too short for the minimum green of ${skipped.join(', ')}, ` +
+        'which will be skipped under fixed-time control',
     );
   }
-  // Steps count from the first stage, which need not begin with the controller’s cycle.
+  // Steps are relative to the first stage, which may not start at the beginning of the controller’s
+  // cycle.
   const offsetS = within(program.offsetS + startS, controller.cycleS);
   return {
     description: {
@@ -120,7 +150,10 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   };
 };
 
-/** The phases of vehicles at whose start the timetable has no green for them. */
+/**
+ * Lists the protected vehicle phases at whose start the timetable has no green for the signal
+ * group.
+ */
 const skippedIn = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: Served['lamps']) =>
   lamps.flatMap(({ group: { id, kind }, protectedBy }) =>
     phases
@@ -132,7 +165,7 @@ const skippedIn = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps:
       .map(({ number }) => `${id} in phase ${number}`),
   );
 
-/** The middle of the nodes. */
+/** Returns the centroid of a controller's nodes, in metres. */
 const positionOf = (tables: Tables, nodes: readonly string[]): [number, number] => {
   const { lengthM } = unitsOf(tables);
   const mean = (axis: 'x' | 'y') => {

@@ -1,6 +1,6 @@
 /**
- * Makes signal groups of a controller's movements: those of one approach that always have the same
- * phases share their lamps. What may be green together follows from rings and barriers.
+ * Builds signal groups from a controller's movements. Movements of one approach that have the same
+ * phases share a signal group. Compatibility between groups is derived from rings and barriers.
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { COMPASS, numbered } from '../../runtime/import/group-names.ts';
@@ -8,16 +8,16 @@ import { type Controller, HEADINGS, type Movement, type Phase, rounded } from '.
 
 type NumberedGroup = NumberedIntersection['groups'][number];
 
-/** A signal group with the phases in which its green is protected, and permissive. */
+/** A signal group with its protected and permitted phases. */
 export interface Lamps {
   readonly group: NumberedGroup;
   readonly protectedBy: readonly number[];
   readonly permittedBy: readonly number[];
-  /** None for pedestrians. */
+  /** The movements that the group controls. Empty for a pedestrian group. */
   readonly movements: readonly Movement[];
 }
 
-/** The values of `Recall`; 0 is none. */
+/** The values of the UTDF record `Recall`. 0 means no recall. */
 const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
 
 export const lampsOf = (controller: Controller): Lamps[] => {
@@ -48,8 +48,8 @@ export const lampsOf = (controller: Controller): Lamps[] => {
 type LampSet = Omit<Lamps, 'group'>;
 
 /**
- * A right turn that only yields, and a left turn without a signal of its own, have the same phases
- * as the traffic straight ahead: they share its lamps.
+ * Groups movements by approach and phases. A permitted-only right turn, or a left turn without its
+ * own signal, has the same phases as the through movement and shares its signal group.
  */
 const vehicleSets = ({ movements }: Controller): LampSet[] => {
   const sets = new Map<string, Movement[]>();
@@ -62,7 +62,8 @@ const vehicleSets = ({ movements }: Controller): LampSet[] => {
   return [...sets.values()].map((alike) => {
     const own = [...new Set(alike.flatMap(({ protectedBy }) => protectedBy))];
     const others = [...new Set(alike.flatMap(({ permittedBy }) => permittedBy))];
-    // Lamps without an arrow of their own are round: those who turn yield by law.
+    // A group without a protected phase shows a circular green, on which turning traffic yields by
+    // law.
     if (own.length === 0) return { movements: alike, protectedBy: others, permittedBy: [] };
     const permittedBy = others.filter((phase) => !own.includes(phase));
     return { movements: alike, protectedBy: own, permittedBy };
@@ -80,7 +81,7 @@ const vehicleGroup = (
   const minGreenS = longest((phase) => phase.minGreenS);
   const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
   const has = (recall: number) => own.some((phase) => phase.recall === recall);
-  // The phases that a plan coordinates have a maximum recall, which is for the plan alone.
+  // Coordinated phases have maximum recall only for coordination, so it becomes minimum recall.
   const recall =
     has(RECALL.maximum) && !isCoordinated
       ? 'maximum'
@@ -105,29 +106,40 @@ const vehicleGroup = (
   };
 };
 
-/** People get their flashing time as amber, and the vehicles’ amber and clearance besides. */
+/**
+ * Builds a pedestrian signal group. Flashing don't walk becomes its amber time, and its green also
+ * leaves time for the vehicle amber and red clearance.
+ */
 const walkGroup = (id: string, phase: Phase): NumberedGroup => {
-  const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.leaveS;
+  const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.flashingDontWalkS;
   return {
     id,
     kind: 'pedestrian',
     number: phase.number,
     minGreenS: phase.walkS,
     maxGreenS: Math.max(phase.walkS, rounded(greenS)),
-    amberS: Math.max(phase.leaveS, 1),
+    amberS: Math.max(phase.flashingDontWalkS, 1),
     redClearanceS: 0,
     ...(phase.recall === RECALL.pedestrian && { recall: 'minimum' as const }),
   };
 };
 
-/** Eighths of a turn, clockwise, from the arm where the traffic comes from to that where it goes. */
+/**
+ * The clockwise angle from a movement's approach leg to its exit leg, in eighths of a full circle.
+ */
 const EIGHTHS = { s: 4, l: 2, r: 6, t: 0 };
 
-/** The arm at which a movement leaves the node, if its streets meet at right angles. */
+/**
+ * Returns the compass direction of a movement's exit leg, assuming that streets meet at right
+ * angles.
+ */
 export const exitOf = ({ heading, turn }: Movement): string =>
   COMPASS[(COMPASS.indexOf(HEADINGS[heading]) + EIGHTHS[turn]) % COMPASS.length] ?? '';
 
-/** `S-sr`: from the south, straight ahead and right. Nodes but the first stand before it. */
+/**
+ * Names a vehicle group, such as `S-sr` for straight and right from the south. The node id is
+ * prefixed if it differs from the controller id.
+ */
 const vehicleName = (movements: readonly Movement[], { id }: Controller): string => {
   const [first] = movements;
   if (!first) return '';
@@ -136,7 +148,7 @@ const vehicleName = (movements: readonly Movement[], { id }: Controller): string
   return first.node === id ? name : `${first.node}.${name}`;
 };
 
-/** Crossings run along the traffic straight ahead that has their phase. */
+/** Names a pedestrian group after the parallel through movements that have the same phase. */
 const walkName = ({ number }: Phase, { movements }: Controller): string => {
   const along = movements
     .filter(({ turn, protectedBy }) => turn === 's' && protectedBy.includes(number))
@@ -144,11 +156,17 @@ const walkName = ({ number }: Phase, { movements }: Controller): string => {
   return along.length > 0 ? `${[...new Set(along)].sort().join('')}-ped` : `ped${number}`;
 };
 
-/** Whether two phases may run at once: one of each ring, on the same side of the barriers. */
+/**
+ * True if two phases can run concurrently: they are in different rings on the same side of the
+ * barrier.
+ */
 export const runTogether = (a: Phase, b: Phase): boolean =>
   a.number === b.number || (a.ring !== b.ring && a.barrier === b.barrier);
 
-/** Which groups conflict, and which of them may be green together while the first yields. */
+/**
+ * Computes the pairs of conflicting groups, and the pairs that may be green together if the first
+ * yields.
+ */
 export const relationsOf = (lamps: readonly Lamps[], phases: readonly Phase[]) => {
   const byNumber = new Map(phases.map((phase) => [phase.number, phase]));
   const meet = (some: readonly number[], others: readonly number[]) =>

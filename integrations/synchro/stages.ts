@@ -1,13 +1,16 @@
 /**
- * Makes stages of rings and barriers, and the controller’s timing as a program: which phases run side
- * by side, and when each signal group is green.
+ * Converts a controller's ring-and-barrier structure into stages (sets of concurrent phases), and
+ * its timing into a program that specifies when each signal group is green.
  */
 import type { Program, Stage, Timetable } from '../../protocol/district/district.ts';
 import { RED_S_MIN } from '../../protocol/district/timetable.ts';
 import { type Controller, type Phase, rounded, within } from './controllers.ts';
 import type { Lamps } from './signal-groups.ts';
 
-/** Phases that begin side by side, and when the last of them does. */
+/**
+ * Concurrent phases that form a stage. `startS` is the latest start among the phases that begin in
+ * it.
+ */
 interface Column {
   readonly stage: Stage;
   readonly phases: readonly Phase[];
@@ -18,13 +21,14 @@ export interface Staging {
   readonly stages: Stage[];
   readonly adaptiveStages: Stage[];
   readonly program: Program;
-  /** When the first stage begins in the program. */
+  /** The start time of the first stage within the program's cycle. */
   readonly startS: number;
 }
 
 /**
- * The phases in the same place of each ring are a stage. What else may run side by side is left to
- * adaptive control, as it is to a controller with sensors.
+ * Builds the stages and the program. The phases at the same position in each ring form a stage. All
+ * other concurrent combinations become stages for adaptive control, like those an actuated
+ * controller can run.
  */
 export const stagingOf = (controller: Controller, lamps: readonly Lamps[]): Staging => {
   const columns = new Map<string, Column>();
@@ -52,7 +56,7 @@ export const stagingOf = (controller: Controller, lamps: readonly Lamps[]): Stag
   };
 };
 
-/** For each side of the barriers its rings, each in the order of its phases. */
+/** Groups phases by barrier and then by ring. The phases of each ring are sorted by position. */
 const sidesOf = (phases: readonly Phase[]): Phase[][][] => {
   const sides = new Map<number, Map<number, Phase[]>>();
   for (const phase of [...phases].sort((a, b) => a.position - b.position)) {
@@ -63,14 +67,17 @@ const sidesOf = (phases: readonly Phase[]): Phase[][][] => {
   return [...sides.values()].map((rings) => [...rings.values()]);
 };
 
-/** Every choice of one phase from each ring. */
+/** Returns every combination of one phase from each ring. */
 const together = (rings: readonly (readonly Phase[])[]): Phase[][] =>
   rings.reduce<Phase[][]>(
     (chosen, ring) => chosen.flatMap((some) => ring.map((phase) => [...some, phase])),
     [[]],
   );
 
-/** Undefined where the phases light nothing: some controllers have one in which all wait. */
+/**
+ * Builds the stage for concurrent phases. Returns undefined if they serve no signal group, as in an
+ * all-red phase.
+ */
 const stageOf = (phases: readonly Phase[], lamps: readonly Lamps[]): Stage | undefined => {
   const numbers = phases.map(({ number }) => number).sort((a, b) => a - b);
   const has = (list: readonly number[]) => list.some((number) => numbers.includes(number));
@@ -124,7 +131,10 @@ const greensOf = (
   const own = phases.filter(({ number }) => protectedBy.includes(number));
   const others = phases.filter(({ number }) => permittedBy.includes(number));
   const isWalk = group.kind === 'pedestrian';
-  /** It leaves time for the longest amber and clearance, of the group and of the phase. */
+  /**
+   * Builds the green for a span of a phase, using the longer of the group's and the phase's amber
+   * times.
+   */
   const green = (phase: Phase, [fromS, untilS]: Span): Green => {
     const amberS = Math.max(phase.amberS, isWalk ? 0 : group.amberS);
     return {
@@ -137,9 +147,12 @@ const greensOf = (
     phase.splitS -
     Math.max(phase.amberS, isWalk ? 0 : group.amberS) -
     Math.max(phase.redClearanceS, group.redClearanceS) -
-    (isWalk ? phase.leaveS : 0);
+    (isWalk ? phase.flashingDontWalkS : 0);
   const isShort = (phase: Phase) => greenS(phase) < group.minGreenS - 1e-6;
-  /** An overlap stays green into its next phase where one of the two is too short alone. */
+  /**
+   * True if an overlap stays green into its next phase, because one of the two phases is too short
+   * alone.
+   */
   const goesOn = (phase: Phase) =>
     own.some(
       (next) =>
@@ -152,7 +165,8 @@ const greensOf = (
     .map((phase) => green(phase, [0, goesOn(phase) ? phase.splitS : greenS(phase)]));
   const safe = own.some(goesOn) ? joined(apart, group.amberS, cycleS) : apart;
   const yielding = others.flatMap((phase) =>
-    // The time of its own phase, with amber and clearance, is not for yielding.
+    // A permitted green excludes the group's protected phases, including their amber and red
+    // clearance.
     without(
       [0, greenS(phase)],
       own.flatMap((one) => {
@@ -170,8 +184,8 @@ const greensOf = (
 };
 
 /**
- * Lamps of phases in both rings stay green where the next green leaves no time for amber and red.
- * `greens` are in the order of their starts.
+ * Merges consecutive greens that leave no time for amber and red between them, as can happen when a
+ * group has phases in both rings. `greens` must be sorted by start time.
  */
 const joined = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
   const all = [...greens];
@@ -192,7 +206,7 @@ const joined = (greens: readonly Green[], amberS: number, cycleS: number): Green
   return all;
 };
 
-/** What remains of a span after others are cut out. */
+/** Returns the parts of a time span that remain after subtracting other spans. */
 const without = (span: Span, cuts: readonly Span[]): Span[] =>
   cuts.reduce<Span[]>(
     (left, [cutFrom, cutUntil]) =>
@@ -205,7 +219,7 @@ const without = (span: Span, cuts: readonly Span[]): Span[] =>
     [span],
   );
 
-/** Greens begin within the cycle and may end in the next. */
+/** Shifts a green so that it starts within the cycle. It may end in the next cycle. */
 const inCycle = (green: Green, cycleS: number): Green => {
   const fromS = within(green.fromS, cycleS);
   return { ...green, fromS, untilS: rounded(fromS + green.untilS - green.fromS) };

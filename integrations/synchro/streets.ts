@@ -1,20 +1,20 @@
 /**
- * Finds the streets between controllers. Bends and crossings without signals lie on the way: it goes
- * on as the traffic straight ahead does.
+ * Finds the links between controllers. A link follows the through movement across bend nodes and
+ * unsignalised intersections.
  */
 import type { Link } from '../../protocol/district/district.ts';
 import { HEADINGS, type Heading } from './controllers.ts';
 import type { Lamps } from './signal-groups.ts';
 import type { Tables } from './tables.ts';
 
-/** A controller with its place in the district. */
+/** A controller that is imported into the district, with its nodes and signal groups. */
 export interface Served {
   readonly id: string;
   readonly nodes: readonly string[];
   readonly lamps: readonly Lamps[];
 }
 
-/** In metres, and metres a second. */
+/** Factors that convert the file's units to metres and to metres per second. */
 interface Units {
   readonly lengthM: number;
   readonly speedMps: number;
@@ -47,7 +47,7 @@ export const streetsOf = (tables: Tables, served: readonly Served[]): Link[] => 
           toGroups: groupsOf(to, (one) => one.node === node && one.heading === heading),
         };
         const key = `${from.id} ${to.id}`;
-        // Two controllers may have several streets between them; the district knows the shortest.
+        // If several streets connect two controllers, keep only the shortest.
         if ((found.get(key)?.lengthM ?? Number.POSITIVE_INFINITY) > link.lengthM)
           found.set(key, link);
       }
@@ -69,14 +69,16 @@ interface Arm {
 
 interface Way {
   readonly from: string;
-  /** The node after it. */
+  /** The first node downstream of `from`. */
   readonly next: string;
   readonly lengthM: number;
   readonly speedMps: number;
   readonly lanes: number;
 }
 
-/** The way that leads to an arm of a node, from the last signals before it. */
+/**
+ * Traces an approach upstream to the nearest signalised node. Returns undefined if there is none.
+ */
 const wayTo = (
   tables: Tables,
   last: Arm,
@@ -112,7 +114,7 @@ const wayTo = (
   return undefined;
 };
 
-/** Where the traffic that goes straight ahead from `node` to `next` enters the node. */
+/** Returns the approach of `node` whose through movement continues to `next`. */
 const armBefore = (tables: Tables, node: string, next: string): Arm | undefined => {
   const upstream = tables.links.get(node)?.get('upid');
   const arms = headings.filter((heading) => (upstream?.get(heading) ?? next) !== next);

@@ -1,20 +1,23 @@
 /**
- * Reads the tables of a UTDF file, in which Synchro keeps streets and signal timing, as Synchro and
- * spreadsheets save them: any separator, decimal commas, titles, empty lines, other capitals.
+ * Parses the tables of a UTDF file, Synchro's format for street networks and signal timing. The
+ * parser also accepts files saved by spreadsheets: any separator, decimal commas, titles, empty
+ * lines and any letter case.
  */
 import { plain, splitLine } from '../../protocol/csv-line.ts';
 
-/** An error in a UTDF file. The message is ready to print after the file’s name. */
+/** An error in a UTDF file. The message is intended to be printed after the file name. */
 export class SynchroError extends Error {
   override readonly name = 'SynchroError';
 }
 
-/** The values of a line by their columns, such as `nbl`, `d1` and `data`. */
+/** The values of a row, keyed by column name, such as `nbl`, `d1` or `data`. */
 export type Row = ReadonlyMap<string, string>;
-/** What a table says of one node: its lines by their names, such as `upid` and `mingreen`. */
+/** The rows of one node in a table, keyed by record name, such as `upid` or `mingreen`. */
 export type Records = ReadonlyMap<string, Row>;
 
-/** All names are without capitals, spaces and signs. */
+/**
+ * The tables of a UTDF file. Record and column names are lower-case, without spaces or punctuation.
+ */
 export interface Tables {
   readonly settings: Records;
   readonly nodes: ReadonlyMap<string, Row>;
@@ -22,27 +25,30 @@ export interface Tables {
   readonly lanes: ReadonlyMap<string, Records>;
   readonly timeplans: ReadonlyMap<string, Records>;
   readonly phases: ReadonlyMap<string, Records>;
-  /** The timing plans of the file by their ids; none where it has a single one without an id. */
+  /** The ids of the file's timing plans. Empty if the file has a single plan without an id. */
   readonly plans: readonly string[];
-  /** The plan whose timing the tables have. */
+  /** The id of the timing plan that is selected in these tables. */
   readonly plan: string | undefined;
-  /** The same file with the timing of another of its plans. */
+  /** Returns the tables of the same file with another timing plan selected. */
   withPlan(id: string): Tables;
-  /** A number as this file writes it; undefined where there is none. */
+  /**
+   * Parses a number in this file's number format. Returns undefined if the value is missing or
+   * invalid.
+   */
   number(text: string | undefined): number | undefined;
 }
 
 const NEEDED = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
 const SEPARATOR = /record\s*name["']?\s*([,;\t|])/i;
-/** The header of a table in a file of its own, such as Timing.csv. */
+/** Matches the header of a single-table UTDF file, such as Timing.csv. */
 const SINGLE_TABLE = /^"?(planid|intid)"?[,;\t]/im;
 
-/** Whether a text begins as a UTDF file does. */
+/** True if the start of a text looks like a UTDF file. */
 export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_TABLE.test(head);
 
 /**
- * `planWanted`: the id of the timing plan to read, if the file has several. Default: its first.
- * Throws `SynchroError` if tables are missing, or the plan.
+ * Parses UTDF text. `requestedPlan` selects a timing plan by id, and defaults to the first plan.
+ * Throws `SynchroError` if a required table or the requested plan is missing.
  */
 export const readTables = (text: string, planWanted?: string): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
@@ -53,7 +59,7 @@ export const readTables = (text: string, planWanted?: string): Tables => {
     const [first = ''] = fields;
     const title = /^\[(.*)\]$/.exec(first)?.[1];
     if (title !== undefined) {
-      // Some files have a table for each timing plan.
+      // Some files repeat a table for each timing plan, so tables with the same title are merged.
       table = tables.get(plain(title)) ?? new Table();
       table.begin();
       tables.set(plain(title), table);
@@ -62,14 +68,15 @@ export const readTables = (text: string, planWanted?: string): Tables => {
   const missing = NEEDED.filter((name) => !tables.has(name));
   if (missing.length > 0) {
     const names = missing.map((name) => `[${name[0]?.toUpperCase()}${name.slice(1)}]`).join(', ');
-    throw new SynchroError(`it has no table ${names}: export all tables into one UTDF file`);
+    throw new SynchroError(`the file has no table ${names}; export all tables into one UTDF file`);
   }
   const plans = [...new Set([...tables.values()].flatMap((one) => [...one.plans]))];
   const plan =
     planWanted === undefined ? plans[0] : plans.find((id) => plain(id) === plain(planWanted));
   if (planWanted !== undefined && plan === undefined) {
-    const known = plans.length > 0 ? `but ${plans.join(', ')}` : 'and no other with an id';
-    throw new SynchroError(`it has no timing plan ${planWanted}, ${known}`);
+    const known =
+      plans.length > 0 ? `available plans: ${plans.join(', ')}` : 'the file has no named plans';
+    throw new SynchroError(`timing plan ${planWanted} not found (${known})`);
   }
   return inPlan(tables, { plans, plan, separator });
 };
@@ -94,18 +101,21 @@ const inPlan = (
   };
 };
 
-/** A line of a table with the node that it is about. */
+/** A table row with its node id and record name. */
 interface Filed {
   readonly node: string;
   readonly name: string;
   readonly row: Row;
 }
 
-/** The header is the first line that names records or nodes; a title may stand above it. */
+/**
+ * One UTDF table. Its header is the first line that starts with `RECORDNAME` or `INTID`, and may
+ * follow a title.
+ */
 class Table {
-  /** By plan; undefined has what belongs to all. */
+  /** The rows, keyed by timing plan. The key `undefined` holds the rows that apply to all plans. */
   readonly #records = new Map<string | undefined, Filed[]>();
-  /** By node, in a table that has one line for each. */
+  /** The rows keyed by node id, for a table that has one row per node. */
   readonly rows = new Map<string, Row>();
   #columns: readonly string[] | undefined;
 
@@ -113,7 +123,7 @@ class Table {
     return [...this.#records.keys()].filter((plan) => plan !== undefined);
   }
 
-  /** To be called at each title, after which a header comes. */
+  /** Resets the columns. Called at each section title, because a new header follows it. */
   begin(): void {
     this.#columns = undefined;
   }
@@ -140,8 +150,8 @@ class Table {
   }
 
   /**
-   * By node, then by the name of the record. Settings belong to no node, and what has no plan belongs
-   * to all.
+   * Returns the rows of a plan, keyed by node id and then by record name. Network settings have an
+   * empty node id. Rows without a plan id apply to all plans.
    */
   recordsIn(plan: string | undefined): Map<string, Map<string, Row>> {
     const nodes = new Map<string, Map<string, Row>>();
@@ -155,7 +165,10 @@ class Table {
 
 const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
 
-/** Where values are separated by commas, one in a number stands for thousands or for decimals. */
+/**
+ * Parses a number. A comma is a decimal separator, unless it groups thousands in a comma-separated
+ * file.
+ */
 const numberIn = (given: string | undefined, separator: string): number | undefined => {
   if (given === undefined) return undefined;
   const isThousands = separator === ',' && THOUSANDS.test(given);

@@ -1,7 +1,7 @@
 /**
- * Makes plans of a district of the timing plans in UTDF files. A district has one set of stages and
- * ambers, and each of its plans one cycle, so an intersection is left out of a plan that has others
- * for it.
+ * Converts the timing plans in UTDF files into district plans. A district has one set of stages and
+ * amber times, and each of its plans has one cycle length. An intersection is omitted from any plan
+ * whose timing is incompatible with these.
  */
 import { readPlan } from '../../protocol/district/check-district.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
@@ -19,23 +19,26 @@ const NAMED_MAX = 10;
 
 export interface DistrictPlans {
   readonly plans: readonly Plan[];
-  /** What was left out or changed, by plan. */
+  /** Warnings about what was omitted from or changed in each plan. */
   readonly warnings: readonly Warning[];
 }
 
-/** The tables of a file with the timing of one plan. */
+/** The tables of a UTDF file with one timing plan selected. */
 export interface TimingPlan {
   readonly id: string;
   readonly tables: Tables;
 }
 
-/** The plans of a file. A single one without an id gets `name`. */
+/** Lists the timing plans of a file. A single plan without an id is given the id `name`. */
 export const timingPlansOf = (tables: Tables, name: string): TimingPlan[] =>
   tables.plans.length === 0
     ? [{ id: name, tables }]
     : tables.plans.map((id) => ({ id, tables: tables.withPlan(id) }));
 
-/** `intersections` are those of the first plan. */
+/**
+ * Converts timing plans into district plans. `intersections` must be those imported from the first
+ * plan.
+ */
 export const districtPlans = (
   all: readonly TimingPlan[],
   intersections: readonly Intersection[],
@@ -45,29 +48,38 @@ export const districtPlans = (
   const ids = distinct(all.map(({ id }) => id));
   const plans: Plan[] = [];
   const warnings: Warning[] = [];
-  // A plan that is whole while the first is not would be in force all day.
+  // Later plans are limited to the first plan's intersections. Otherwise a complete later plan
+  // would be active all day in place of an incomplete first plan.
   let served = intersections;
   for (const [k, controllers] of timings.entries()) {
     const id = ids[k] ?? '';
     const place = `timing plan ${id}`;
     if (plans.length === PLANS_MAX) {
-      warnings.push({ place, message: `is left out: a district has at most ${PLANS_MAX}` });
+      warnings.push({
+        place,
+        message: `skipped because a district can have at most ${PLANS_MAX} plans`,
+      });
       continue;
     }
     const { plan, remarks } = planOf(id, controllers, { intersections: served, first });
-    if (served.length < intersections.length) remarks.push(`lacks all that ${ids[0]} lacks`);
+    if (served.length < intersections.length)
+      remarks.push(`omits the intersections that ${ids[0]} omits`);
     warnings.push(...remarks.map((message) => ({ place, message })));
     if (k === 0) {
       const fitting = new Set(plan.intersections.map((one) => one.id));
       served = served.filter((one) => fitting.has(one.id));
     }
     if (plan.intersections.length > 0 && 'plan' in readPlan(plan)) plans.push(plan);
-    else warnings.push({ place, message: 'is left out: nothing of it fits' });
+    else
+      warnings.push({
+        place,
+        message: 'skipped because no part of the plan is compatible with the district',
+      });
   }
   return { plans, warnings };
 };
 
-/** Ids that are alike get a number. */
+/** Truncates plan ids to the maximum length, and numbers any duplicates. */
 const distinct = (given: readonly string[]): string[] => {
   const ids = given.map((id) => id.slice(0, ID_CHARACTERS_MAX));
   if (new Set(ids).size === ids.length) return ids;
@@ -81,7 +93,7 @@ interface First {
   readonly first: Controllers;
 }
 
-/** With remarks on all that differs from the file. */
+/** Builds one district plan, with a remark for each deviation from the file. */
 const planOf = (planId: string, controllers: Controllers, { intersections, first }: First) => {
   const misfits = new Map<string, string[]>();
   const lengthened: string[] = [];
@@ -100,17 +112,18 @@ const planOf = (planId: string, controllers: Controllers, { intersections, first
     if (own && base && !coversChanges(own, base)) slower.push(id);
     return made.part;
   });
-  const remarks = [...misfits].map(([reason, ids]) => `lacks ${listed(ids)}: ${reason}`);
+  const remarks = [...misfits].map(([reason, ids]) => `omits ${listed(ids)}: ${reason}`);
   const strangers = [...controllers.keys()].filter((id) => !first.has(id));
   if (strangers.length > 0) {
-    remarks.push(`lacks ${listed(strangers)}: the first plan has no such controllers`);
+    remarks.push(`omits ${listed(strangers)}: these controllers are not in the first plan`);
   }
   if (slower.length > 0) {
-    remarks.push(`has the longer ambers or clearances of the first plan at ${listed(slower)}`);
+    remarks.push(`uses the first plan's longer amber or red clearance times at ${listed(slower)}`);
   }
   if (lengthened.length > 0) {
     remarks.push(
-      `has other splits at ${lengthened.join(', ')}: stages that are too short for their minimum greens, crossings and changes get this time from the others`,
+      `splits adjusted at ${lengthened.join(', ')}: this time was moved from other stages to stages that ` +
+        'were too short for their minimum green, pedestrian and clearance times',
     );
   }
   const plan: Plan = { id: planId, cycleS, intersections: parts };
@@ -122,7 +135,9 @@ const listed = (ids: readonly string[]): string => {
   return `${ids.slice(0, NAMED_MAX).join(', ')}${more}`;
 };
 
-/** None if the plan is incomplete in the file. */
+/**
+ * Reads the controllers of a plan. Returns an empty array if the plan is incomplete in the file.
+ */
 const readable = (tables: Tables): Controller[] => {
   try {
     return controllersOf(tables);
@@ -132,24 +147,27 @@ const readable = (tables: Tables): Controller[] => {
   }
 };
 
-/** The part of an intersection, or why it does not fit. */
+/** Builds the plan for one intersection, or returns the reason why its timing is incompatible. */
 const partOf = (
   intersection: Intersection,
   controller: Controller | undefined,
   wanted: { readonly cycleS: number; readonly first: Controller | undefined },
 ): IntersectionPlan | string => {
   const { cycleS, first } = wanted;
-  if (!controller || !first) return 'it has no complete timing for them';
-  if (`${controller.nodes}` !== `${first.nodes}`) return 'they control other nodes';
-  if (controller.cycleS !== cycleS) return `their cycle is not ${cycleS} s`;
-  if (!coversChanges(first, controller)) return 'their phases or changes are others';
-  if (!servesAlike(first, controller)) return 'their phases serve other movements';
+  if (!controller || !first) return 'their timing is missing or incomplete';
+  if (`${controller.nodes}` !== `${first.nodes}`)
+    return 'they control different nodes than in the first plan';
+  if (controller.cycleS !== cycleS) return `their cycle length is not ${cycleS} s`;
+  if (!coversChanges(first, controller))
+    return 'they have different phases or longer clearance times than in the first plan';
+  if (!servesAlike(first, controller))
+    return 'their phases serve different movements than in the first plan';
   const { program, startS } = stagingOf(controller, lampsOf(controller));
   const steps = program.steps.map(({ stage, splitS = 0 }) => ({ stage, splitS }));
   const from = steps.findIndex(({ stage }) => stage === intersection.stages[0]?.id);
   const splits = [...steps.slice(from), ...steps.slice(0, from)];
   if (`${splits.map(({ stage }) => stage)}` !== `${intersection.stages.map(({ id }) => id)}`) {
-    return 'the order of their phases is another';
+    return 'their phase sequence differs from the first plan';
   }
   const beforeS = sum(steps.slice(0, from).map(({ splitS }) => splitS));
   const offsetS = within(program.offsetS + startS + beforeS, cycleS);
@@ -157,19 +175,20 @@ const partOf = (
 };
 
 /**
- * Synchro allows a split that is too short for its crossing, and rings that change one after the
- * other; a stage must have time for all its lamps. The other stages give that time, each by what it
- * can spare. The longest one, which carries the green wave, begins when it does in the file.
+ * Lengthens stages that are shorter than their minimum. Synchro allows splits that are too short
+ * for their pedestrian times, and rings that change phase at different times, but a stage must be
+ * long enough for all its signal groups. The other stages give up time in proportion to their
+ * slack. The longest stage carries the green wave, so its start time is preserved.
  */
 const withMinimums = (part: IntersectionPlan, intersection: Intersection, cycleS: number) => {
   const filed = part.splits.map(({ splitS }) => splitS);
-  if (rounded(sum(filed) - cycleS) !== 0) return 'their splits do not add up to the cycle';
+  if (rounded(sum(filed) - cycleS) !== 0) return 'their splits do not add up to the cycle length';
   const least = intersection.stages.map((stage) => stageSecondsMin(intersection, stage));
   const spare = filed.map((splitS, k) => rounded(splitS - (least[k] ?? 0)));
   const movedS = rounded(-sum(spare.filter((seconds) => seconds < 0)));
   let [owedS, spareS] = [movedS, rounded(sum(spare.filter((seconds) => seconds > 0)))];
   if (owedS > spareS)
-    return 'the cycle is too short for the minimum greens, crossings and changes of their stages';
+    return 'the cycle is too short for the minimum green, pedestrian and clearance times of their stages';
   const given = spare.map((seconds) => {
     if (seconds <= 0) return seconds;
     const shareS = Math.min(
@@ -193,7 +212,10 @@ const withMinimums = (part: IntersectionPlan, intersection: Intersection, cycleS
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
-/** Whether the movements that both have are green in the same phases. Files leave out unused turns. */
+/**
+ * True if the movements common to both controllers have the same phases. Only common movements are
+ * compared, because UTDF files omit unused turns.
+ */
 const servesAlike = (first: Controller, other: Controller): boolean => {
   const [ours, theirs] = [phasesByWay(first), phasesByWay(other)];
   const common = [...ours.keys()].filter((way) => theirs.has(way));
@@ -209,7 +231,10 @@ const phasesByWay = ({ movements }: Controller) =>
     ]),
   );
 
-/** Whether both have the same phases, and no amber or clearance of the other is longer. */
+/**
+ * True if both controllers have the same phases, and `other` has no longer amber or red clearance
+ * time.
+ */
 const coversChanges = ({ phases }: Controller, other: Controller): boolean =>
   phases.length === other.phases.length &&
   other.phases.every(({ number, amberS, redClearanceS }) =>

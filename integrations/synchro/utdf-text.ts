@@ -1,10 +1,15 @@
-/** Reads a UTDF file of Synchro, in any encoding, compressed or not. */
+/**
+ * Reads the text of a Synchro UTDF file. Detects the encoding, and decompresses the file if
+ * necessary.
+ */
 import { streamText } from '../../runtime/files/text-stream.ts';
 
-/** A city of a thousand signals has some ten million characters. */
+/** For comparison, the UTDF file of a city with 1,000 signals has about ten million characters. */
 const CHARACTERS_MAX = 200_000_000;
 
-/** Throws `TextFileError` if the file is too long or cannot be decoded. */
+/**
+ * Reads a UTDF file as text. Throws `TextFileError` if the file is too large or cannot be decoded.
+ */
 export const utdfText = async (file: string): Promise<string> => {
   let text = '';
   for await (const piece of streamText(file, CHARACTERS_MAX)) text += piece;

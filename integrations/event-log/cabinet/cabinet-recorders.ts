@@ -1,4 +1,4 @@
-/** Connects lamp drivers and nodes with the event logs of their intersections. */
+/** Connects lamp drivers and nodes to the event logs of their intersections. */
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -24,8 +24,8 @@ interface Folders {
 }
 
 /**
- * The folder of event logs. By default it is beside that of crash reports, which services can write
- * wherever they keep their state.
+ * Returns the event log directory. By default it is a sibling of the crash report directory, which
+ * is in the writable state directory of a service.
  */
 export const eventLogFolder = (district: District, { eventLog, crashes }: Folders): string =>
   eventLog ?? join(dirname(crashes ?? crashFolder(district)), 'event-log');
@@ -38,7 +38,7 @@ interface RecordingOptions {
 
 const numbersAt = (district: District, numbers: DistrictNumbers, { id }: Intersection) => {
   const own = numbers.intersections.get(id);
-  if (!own) throw new Error(`${id} is no intersection of ${district.name}`);
+  if (!own) throw new Error(`${id} is not an intersection of ${district.name}`);
   return { own, planNumber: planNumberIn(numbers) };
 };
 
@@ -47,7 +47,7 @@ export interface LampRecorders {
   readonly end: () => Promise<void>;
 }
 
-/** The logs of a lamp driver, one for each of its intersections. */
+/** Starts recording the event logs of a lamp driver, one for each of its intersections. */
 export const recordLamps = (
   intersections: readonly Intersection[],
   { district, folder, report }: RecordingOptions,
@@ -84,7 +84,7 @@ export interface NodeRecorder extends Pick<EventRecorder, 'end'> {
   readonly see: (event: BusEvent) => void;
 }
 
-/** The log of a node. It goes on when the node begins another incarnation. */
+/** Starts recording the event log of a node. Recording continues across the node's incarnations. */
 export const recordNode = (
   node: string,
   intersection: Intersection,
@@ -106,13 +106,13 @@ export const recordNode = (
   };
 };
 
-/** A host that has run for less time than this has just had its power restored. In seconds. */
+/** If the host's uptime is below this limit, a "power restored" event is logged. In seconds. */
 const STARTED_S = 300;
-/** A clock that was set by less is not worth an event. In milliseconds. */
+/** Minimum clock adjustment that is logged as an event. In milliseconds. */
 const CORRECTION_MS_MIN = 1_000;
 const SECONDS_MAX = 255;
 
-/** What happened to the host: it was started, or its clock was set. */
+/** Creates a detector for two host events: a recent boot, and a step of the system clock. */
 const clockEvents = () => {
   const offset = () => Date.now() - performance.now();
   const offsets = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** Writes an event log as files of an hour each, as Econolite's controllers do. */
+/** Writes an event log as one file per hour, as Econolite controllers do. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
@@ -11,7 +11,7 @@ import {
 } from '../writing/econolite-bytes.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
 
-/** A file of the same hour is replaced. */
+/** Writes the hourly files to `folder`. An existing file for the same hour is overwritten. */
 export const writeEconolite = async (
   { device, phases, read }: CabinetLog,
   { folder, since }: { readonly folder: string; readonly since: number },

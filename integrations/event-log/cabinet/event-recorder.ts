@@ -1,7 +1,8 @@
 /**
- * Keeps the events of one process in a file of its own. It never waits for the disk: every two
- * seconds the I/O process is given what has come. While the disk takes nothing, the last quarter of
- * an hour waits in memory; what is older is lost, and shows as a gap in the counters.
+ * Records the events of one process in a dedicated file. The recorder never blocks on the disk: it
+ * passes the new events to the I/O process every two seconds. While writes fail, the last 15
+ * minutes of records are buffered in memory. Older records are lost, which shows as a gap in the
+ * record counters.
  */
 
 import { causeOf } from '../../../runtime/files/system-errors.ts';
@@ -10,25 +11,28 @@ import type { CabinetEvent } from '../recording/cabinet-event.ts';
 import { recordText } from '../recording/records.ts';
 
 const WRITE_MS = 2_000;
-/** Up to twice as much stays on the disk: some days of a busy intersection. */
+/**
+ * Size at which a log file is rotated. Up to twice this amount stays on disk, which is several days
+ * of events at a busy intersection.
+ */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const RECORDS_WAITING_MAX = 450;
-/** A longer record would cost more when it is cut off. */
+/** Limits the number of events that are lost if a record is truncated. */
 const EVENTS_IN_RECORD_MAX = 100;
-/** How long the end of a process waits for its last events. In milliseconds. */
+/** Maximum time to wait at shutdown for the last events to be written. In milliseconds. */
 const END_MS_MAX = 500;
 
 export interface RecorderOptions {
   readonly file: string;
-  /** What is over by now without a reason from outside. */
+  /** Returns the time-triggered events that are due at `now`. */
   readonly passed: (now: number) => readonly CabinetEvent[];
-  /** Is told when the disk begins to refuse the log. */
+  /** Called with an error message when writes to the log start to fail. */
   readonly report: (message: string) => void;
 }
 
 export interface EventRecorder {
   readonly add: (events: readonly CabinetEvent[]) => void;
-  /** Resolves when the last events are written, or cannot be in time. */
+  /** Stops recording. Resolves when the remaining events are written or the flush times out. */
   readonly end: () => Promise<void>;
 }
 
@@ -54,12 +58,13 @@ export const recordEvents = ({ file, passed, report }: RecorderOptions): EventRe
   const writeNow = async (): Promise<void> => {
     const written = records;
     try {
-      // What a power cut or a full disk has left of a record ends at the first line break.
+      // The leading line break terminates any partial record left by a power failure or a full
+      // disk.
       await appendText(file, `\n${written.join('\n')}\n`, FILE_BYTES_MAX);
       records = records.filter((record) => !written.includes(record));
       isRefused = false;
     } catch (error) {
-      if (!isRefused) report(`the event log is not written for now: ${file}: ${causeOf(error)}`);
+      if (!isRefused) report(`cannot write the event log, will retry: ${file}: ${causeOf(error)}`);
       isRefused = true;
     }
   };

@@ -1,4 +1,4 @@
-/** Reads the event log of an intersection from the files of its processes on this host. */
+/** Reads the event log of an intersection from the files that its processes write on this host. */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
@@ -14,26 +14,31 @@ interface LogPlace {
   readonly district: District;
   readonly intersection: Intersection;
   readonly folder: string;
-  /** Is told what is missing. */
+  /** Called with a warning about records that are skipped. */
   readonly note: (text: string) => void;
 }
 
 interface Wanted {
-  /** By the clock at the intersection. */
+  /** Start of the range, in local time at the intersection. */
   readonly since: number;
-  /** In milliseconds since the Unix epoch. */
+  /** End of the range, in milliseconds since the Unix epoch. */
   readonly untilMs?: number;
 }
 
 export interface CabinetLog {
   readonly device: string;
-  /** The phases of the intersection. */
+  /** The phase numbers of the intersection. */
   readonly phases: readonly number[];
-  /** The events in order of time, some minutes at once. Throws an `OperatorError`. */
+  /**
+   * Yields the events in chronological order, in batches of a few minutes. Throws `OperatorError`.
+   */
   readonly read: (wanted: Wanted) => AsyncIterable<LogEvent[]>;
 }
 
-/** What clocks in the world differ at most, and an hour that comes twice. In milliseconds. */
+/**
+ * Margin for converting local time to UTC: the largest difference between time zones, plus one hour
+ * for daylight saving time. In milliseconds.
+ */
 const ZONES_MS = 27 * 3_600_000;
 
 export const openCabinetLog = ({ district, intersection, folder, note }: LogPlace): CabinetLog => {
@@ -50,7 +55,7 @@ export const openCabinetLog = ({ district, intersection, folder, note }: LogPlac
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
         throw new OperatorError(
           isMissing
-            ? `${id} has no event log in ${folder}; it is written on the host of its lamp driver`
+            ? `${id} has no event log in ${folder}; the log is written on the host of its lamp driver`
             : readFailure(folder, error),
         );
       });

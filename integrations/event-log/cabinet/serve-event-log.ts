@@ -1,6 +1,7 @@
 /**
- * Serves an event log as MAXTIME controllers do, so that tools which collect from them collect here.
- * Any web page can send requests to 127.0.0.1: the server answers only to its own names.
+ * Serves an event log over HTTP as MAXTIME controllers do, so that existing collection tools can
+ * poll it. Any web page can send requests to 127.0.0.1, so the server rejects requests for other
+ * host names.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
@@ -26,12 +27,13 @@ export interface EventLogServer {
   readonly close: () => void;
 }
 
-/** Throws an `OperatorError` if the port is taken. */
+/** Starts the event log server. Throws `OperatorError` if the port is in use. */
 export const serveEventLog = async (log: CabinetLog, port: number): Promise<EventLogServer> => {
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
   const at = await listenFrom(server, HOST, { first: port, tries: 1 });
-  if (at === undefined) throw new OperatorError(`port ${port} is taken; name another by --serve`);
+  if (at === undefined)
+    throw new OperatorError(`port ${port} is in use; choose another port with --serve`);
   const hosts = [`${HOST}:${at}`, `localhost:${at}`];
   server.on('request', (request, response) => void answer({ request, response, log, hosts }));
   return {
@@ -54,11 +56,11 @@ const answer = async ({ request, response, log, hosts }: Asked): Promise<void> =
   const rejection = rejectionOf(request, hosts);
   if (rejection) return refuse(response, ...rejection);
   const [path = '', query = ''] = (request.url ?? '').split('?');
-  if (path !== PATH) return refuse(response, 404, `the log is at ${PATH}`);
+  if (path !== PATH) return refuse(response, 404, `not found: the event log is at ${PATH}`);
   const given = new URLSearchParams(query).get('since');
   const since = given === null ? Number.NEGATIVE_INFINITY : parseClock(given, 'monthFirst');
   if (since === undefined)
-    return refuse(response, 400, 'since is no time, as 05-12-2026 08:00:00.0');
+    return refuse(response, 400, 'invalid since parameter; use the format 05-12-2026 08:00:00.0');
   try {
     await send(response, log, since);
   } catch (error) {
@@ -74,16 +76,17 @@ const HEADERS = {
 
 const send = async (response: ServerResponse, log: CabinetLog, since: number): Promise<void> => {
   const parts = xmlOf(log, since);
-  // The log is opened before the first part, and may be missing.
+  // Read the first chunk before sending the status code, because the log may not exist.
   const { value: begin } = await parts.next();
   response.writeHead(200, HEADERS);
   response.write(begin);
-  // A client that goes away needs no answer.
+  // The pipeline fails if the client disconnects, which needs no handling.
   await pipeline(Readable.from(parts), response).catch(() => {});
 };
 
 async function* xmlOf(log: CabinetLog, since: number): AsyncGenerator<string> {
-  // Who asks next time for what is new must not miss an event that is written late.
+  // Withhold the most recent events, so that a polling client does not miss one that is written
+  // late.
   const untilMs = Date.now() - LATE_MS_MAX;
   let first = 1;
   let begin = MAXTIME_BEGIN;

@@ -1,34 +1,42 @@
-/** The files in which the processes of a cabinet keep its events, and how they are read. */
+/** Locates and reads the files in which the processes of a cabinet store their events. */
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { TICK_MS } from '../recording/cabinet-event.ts';
 import { type CabinetRecord, readRecord } from '../recording/records.ts';
 
-/** What a file becomes when it is full and a new one begins. */
+/** Suffix of a log file that has been rotated. */
 const OLD = '.old';
 const ENDING = '.log';
-/** Long enough for several records. */
+/** Bytes read in each step of the binary search. Enough for several records. */
 const SAMPLE_BYTES = 8_192;
-/** How much earlier than the record before it a record may be: a clock was set. In milliseconds. */
+/**
+ * Maximum time by which a record may precede the previous record, for example after a clock
+ * adjustment. In milliseconds.
+ */
 const UNORDERED_MS = 60 * 60_000;
 
-/** The folder of an intersection. Its id may contain any character. */
+/**
+ * Returns the log directory of an intersection. The id is encoded because it may contain any
+ * character.
+ */
 export const cabinetFolder = (folder: string, intersection: string): string =>
   join(folder, encodeURIComponent(intersection));
 
-/** The file of one process: `lamps`, or a node. */
+/** Returns the log file of one process. `writer` identifies the lamp driver (`lamps`) or a node. */
 export const cabinetFile = (folder: string, intersection: string, writer: string): string =>
   join(cabinetFolder(folder, intersection), `${encodeURIComponent(writer)}${ENDING}`);
 
 export interface ReadOptions {
-  /** Earlier records are not read. In milliseconds since the Unix epoch. */
+  /** Records before this time are skipped. In milliseconds since the Unix epoch. */
   readonly sinceMs: number;
-  /** Is told what is missing. */
+  /** Called with a warning about damaged records that are skipped. */
   readonly note: (text: string) => void;
 }
 
-/** The records of each process, oldest first. Throws errors of the file system. */
+/**
+ * Returns one stream of records for each process, oldest record first. Throws file system errors.
+ */
 export const cabinetRecords = async (
   folder: string,
   intersection: string,
@@ -41,7 +49,8 @@ export const cabinetRecords = async (
   );
   const parts: OpenPart[][] = [];
   for (const name of [...writers].sort()) {
-    // The newer one first: if it becomes the older one meanwhile, it is there twice, and not missing.
+    // Open the current file first: a concurrent rotation then duplicates records instead of losing
+    // them.
     const present = [name, `${name}${OLD}`].filter((part) => files.includes(part));
     const opened: OpenPart[] = [];
     for (const part of present) {
@@ -53,7 +62,9 @@ export const cabinetRecords = async (
   return parts.map((opened) => readParts(opened, options));
 };
 
-/** From when on the cabinet has kept its events; infinity if it has none. */
+/**
+ * Returns the time of the oldest stored event of an intersection, or `Infinity` if there is none.
+ */
 export const keptSince = async (folder: string, intersection: string): Promise<number> => {
   let keptMs = Number.POSITIVE_INFINITY;
   const options = { sinceMs: 0, note: () => {} };
@@ -72,7 +83,8 @@ interface OpenPart {
 }
 
 /**
- * A record is written again when it is unknown whether the disk has taken it, so one may be there twice.
+ * Yields the records of one process without duplicates. A file can contain a record twice, because
+ * a write with an unknown outcome is retried.
  */
 async function* readParts(
   parts: readonly OpenPart[],
@@ -82,12 +94,14 @@ async function* readParts(
   try {
     for (const part of parts) yield* recordsOf(part, counters, options);
   } finally {
-    // Whoever reads may stop in the middle.
+    // Close the files even if the caller stops iterating early.
     for (const { file } of parts) await file.close();
   }
 }
 
-/** `counters`: the last record of each run. */
+/**
+ * Yields the new records in one file. `counters` holds the last record counter of each process run.
+ */
 async function* recordsOf(
   { path, file }: OpenPart,
   counters: Map<string, number>,
@@ -111,11 +125,11 @@ async function* recordsOf(
   }
   if (damaged === 0) return;
   const [records, them] =
-    damaged === 1 ? ['1 record is', 'it'] : [`${damaged} records are`, 'them'];
-  note(`${path}: ${records} left out, because a power cut or a full disk has cut ${them} off`);
+    damaged === 1 ? ['1 record was', 'it'] : [`${damaged} records were`, 'them'];
+  note(`${path}: ${records} skipped because a power failure or a full disk truncated ${them}`);
 }
 
-/** Where reading may begin: a place before all records since `sinceMs`, found by halving. */
+/** Finds, by binary search, a file offset that precedes all records at or after `sinceMs`. */
 const startOf = async (file: FileHandle, sinceMs: number): Promise<number> => {
   const buffer = Buffer.alloc(SAMPLE_BYTES);
   let start = 0;
@@ -124,7 +138,7 @@ const startOf = async (file: FileHandle, sinceMs: number): Promise<number> => {
     const middle = Math.floor((start + end) / 2);
     const { bytesRead } = await file.read(buffer, 0, SAMPLE_BYTES, middle);
     const [, tick] = /\n(\d+) /.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
-    // Records are written nearly in the order of time.
+    // Records are only approximately in chronological order, so the comparison has a margin.
     const isEarlier = tick !== undefined && Number(tick) * TICK_MS < sinceMs - UNORDERED_MS;
     if (isEarlier) start = middle;
     else end = middle;

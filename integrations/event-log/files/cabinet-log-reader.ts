@@ -7,7 +7,7 @@ import { LATE_MS_MAX, mergeRecords } from '../recording/merge-records.ts';
 import { cabinetRecords, keptSince } from './cabinet-files.ts';
 
 export class CabinetLogReader {
-  /** The longest delay between an event and its appearance in the log. */
+  /** Maximum delay between an event and its appearance in the log. */
   readonly lateMsMax: number = LATE_MS_MAX;
   readonly #folder: string;
 
@@ -15,7 +15,9 @@ export class CabinetLogReader {
     this.#folder = folder;
   }
 
-  /** Batches of events in time order. The first events may be older than `sinceMs`. */
+  /**
+   * Yields batches of events in chronological order. The first events may be older than `sinceMs`.
+   */
   async *events(intersection: string, sinceMs: number): AsyncIterable<readonly CabinetEvent[]> {
     const records = await cabinetRecords(this.#folder, intersection, {
       sinceMs,
@@ -28,7 +30,7 @@ export class CabinetLogReader {
     yield* mergeRecords(records);
   }
 
-  /** The time from which the log of an intersection is retained. */
+  /** Returns the time of the oldest event that is retained for an intersection. */
   retainedSince(intersection: string): Promise<number> {
     return keptSince(this.#folder, intersection);
   }

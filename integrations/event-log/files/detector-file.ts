@@ -1,9 +1,9 @@
-/** Reads the user's file of detectors. */
+/** Reads a detector configuration file from disk. */
 import type { Detector } from '../detectors.ts';
 import { detectorsIn } from '../formats/detector-table.ts';
 import { findLog } from './log-file.ts';
 
-/** Throws errors of the file system, and `LogError`. */
+/** Reads the detectors in the file at `path`. Throws `LogError` and file system errors. */
 export const readDetectors = async (path: string): Promise<Detector[]> => {
   const open = await findLog(path);
   return detectorsIn(await open(() => {}));

@@ -1,14 +1,15 @@
 /**
- * Merges logs into one: in order of time, each event once. Logs of one cabinet are usually a file an
- * hour, which may overlap; those of a city are hundreds that run side by side. Only the logs of the
- * present moment are open, and only some minutes of them are in memory.
+ * Merges logs into one chronological stream without duplicates. One controller usually has a file
+ * per hour, and the files may overlap. A city has hundreds of logs that cover the same period. To
+ * limit memory use, only the logs that cover the current time slice are open, and only a few
+ * minutes of events are buffered.
  */
 import { compareEvents, type LogEvent } from '../log-event.ts';
 import type { SurveyedLog } from './survey.ts';
 
 const SLICE_MS = 5 * 60_000;
 
-/** The events of some minutes, in order of time, code and parameter. */
+/** Yields batches of a few minutes of events, sorted by time, code and parameter. */
 export async function* eventsInOrder(logs: readonly SurveyedLog[]): AsyncGenerator<LogEvent[]> {
   const withEvents = logs.filter(({ devices }) => devices.size > 0);
   const waiting = withEvents.sort((one, other) => other.from - one.from);
@@ -32,9 +33,9 @@ export async function* eventsInOrder(logs: readonly SurveyedLog[]): AsyncGenerat
   }
 }
 
-/** A log that is being read. */
+/** A read cursor in one log. */
 class OpenLog {
-  /** When its next event was; infinity after the last one. */
+  /** The time of the next event, or `Infinity` at the end of the log. */
   next = -Infinity;
   readonly #batches: AsyncIterator<readonly LogEvent[]>;
   #batch: readonly LogEvent[] = [];
@@ -66,6 +67,8 @@ class OpenLog {
   }
 }
 
-/** Logs overlap, and some controllers write an event twice. */
+/**
+ * Removes duplicates from sorted events. Logs can overlap, and some controllers log an event twice.
+ */
 const withoutDoubles = (events: readonly LogEvent[]): LogEvent[] =>
   events.filter((event, k) => k === 0 || compareEvents(events[k - 1] as LogEvent, event) !== 0);

@@ -1,21 +1,24 @@
-/** Opens files as sources of logs. What is compressed is recognised by its content, and unpacked. */
+/** Opens files as log sources. Compressed files are detected by their content and decompressed. */
 import { open, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { constants, unzipSync } from 'node:zlib';
 import type { LogSource } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
 
-/** A log is unpacked in memory. Controllers compress an hour at a time, some 100 kB. */
+/** Logs are decompressed in memory. A controller's compressed file holds one hour, about 100 kB. */
 const UNPACKED_BYTES_MAX = 1024 ** 3;
 
-/** Opens a log, and may be called again. `note` is told what was left out. */
+/** Opens a log. May be called repeatedly. `note` receives warnings about skipped data. */
 export type OpenLog = (note: (text: string) => void) => Promise<LogSource>;
 
-/** Throws errors of the file system, and `LogError`, as does the function that it returns. */
+/**
+ * Returns a function that opens the log at `path`. Both functions throw `LogError` and file system
+ * errors.
+ */
 export const findLog = async (path: string): Promise<OpenLog> => {
   const about = await stat(path);
   if (about.isFile() || about.isDirectory()) return (note) => openFile(path, about.size, note);
-  // A pipe can be read only once.
+  // A pipe can be read only once, so its content is buffered.
   const bytes = await readFile(path);
   return async (note) => memorySource(path, unpacked(path, bytes, note));
 };
@@ -28,7 +31,10 @@ const openFile = async (path: string, size: number, note: (text: string) => void
     : source;
 };
 
-/** zlib's streams begin with 0x78 and a multiple of 31, those of gzip with 0x1f8b. */
+/**
+ * A zlib stream starts with 0x78, and its first two bytes are a multiple of 31. A gzip stream
+ * starts with 0x1f8b.
+ */
 const isCompressed = ([first = 0, second = 0]: Uint8Array): boolean =>
   (first === 0x78 && (first * 256 + second) % 31 === 0) || (first === 0x1f && second === 0x8b);
 
@@ -40,13 +46,13 @@ const unpacked = (path: string, bytes: Buffer, note: (text: string) => void): Bu
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'Z_BUF_ERROR') {
-      note(`${path} is cut off; it was read to there`);
+      note(`${path} is truncated; using the readable part`);
       return unzipSync(bytes, { ...limit, finishFlush: constants.Z_SYNC_FLUSH });
     }
     const reason =
       code === 'ERR_BUFFER_TOO_LARGE'
-        ? 'is too long to be unpacked in memory; unpack it first'
-        : 'is compressed, and damaged; copy it again';
+        ? 'is too large to decompress in memory; decompress it first'
+        : 'contains corrupt compressed data; copy the file again';
     throw new LogError(`${path} ${reason}`);
   }
 };
@@ -83,12 +89,14 @@ const fileSource = (name: string, byteLength: number): LogSource => ({
   },
 });
 
-/** `_2024_05_13_1500`, as controllers add the time to the name of a log. */
+/**
+ * Matches the timestamp that controllers append to a log's file name, such as `_2024_05_13_1500`.
+ */
 const TIME_IN_NAME = /[-_. ]*(?:19|20)\d{2}[-_.]?\d{2}[-_.]?\d{2}(?:[-_.T ]*\d{2,6})*$/;
 
 /**
- * The cabinet of a log that names none: the name of the file without its time, or else of its
- * folder. So all logs of a cabinet have the same.
+ * Derives a device id for a log that contains none: the file name without its timestamp or, if that
+ * is empty, the directory name. All logs of one controller therefore get the same id.
  */
 export const deviceOfFile = (path: string): string => {
   const name = basename(path).replace(/(\.(dat|datz|xml|csv|txt|gz|parquet))+$/i, '');

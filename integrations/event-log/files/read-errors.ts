@@ -1,4 +1,4 @@
-/** Converts errors in reading an event log or a detector file into errors for the user. */
+/** Converts errors from reading an event log or a detector file into user-facing errors. */
 import { unreadable } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { LogError } from '../log-error.ts';

@@ -22,7 +22,7 @@ export interface ControllerEvent {
 export interface EventLogOptions {
   /** The controller id for logs that contain none. Default: derived from the file name. */
   readonly deviceId?: string | undefined;
-  /** Called with a description of anything that is skipped. Default: warnings are discarded. */
+  /** Called with a warning about any data that is skipped. Default: warnings are discarded. */
   readonly onWarning?: ((message: string) => void) | undefined;
 }
 

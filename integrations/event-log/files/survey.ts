@@ -1,29 +1,30 @@
 /**
- * Reads each log once before anything is counted. So mistakes are reported before there is a result,
- * and the logs can then be read in order of time, whatever the order of the files.
+ * Scans each log once before any measure is computed. The scan reports errors before any result is
+ * printed, and finds each log's time range, so that the logs can be merged chronologically
+ * regardless of file order.
  */
 import { readerFor } from '../formats/log-format.ts';
 import { inProvenOrder } from '../formats/proven-order.ts';
 import type { LogEvent } from '../log-event.ts';
 import { deviceOfFile, findLog } from './log-file.ts';
 
-/** A log that can be read, and what is known of it. It may have no events. */
+/** A validated log with its time range, devices and event codes. The log may contain no events. */
 export interface SurveyedLog {
   readonly from: number;
   readonly to: number;
   readonly devices: ReadonlySet<string>;
   readonly codes: ReadonlySet<number>;
-  /** In order of time. */
+  /** Reads the log again, and yields its events in chronological order. */
   readonly events: () => AsyncIterable<readonly LogEvent[]>;
 }
 
 export interface SurveyOptions {
-  /** The cabinet of logs that name none, instead of one by the name of the file. */
+  /** The device id for logs that contain none. Default: derived from the file name. */
   readonly device?: string | undefined;
   readonly note: (text: string) => void;
 }
 
-/** Throws errors of the file system, and `LogError`. */
+/** Validates and summarises one log. Throws `LogError` and file system errors. */
 export const survey = async (
   path: string,
   { device, note }: SurveyOptions,
@@ -35,7 +36,7 @@ export const survey = async (
   const { found, dateOrder } = await inProvenOrder((order) =>
     look(read(source, { ...context, dateOrder: order })),
   );
-  // The log is opened anew, so that nothing of it is in memory until then.
+  // Reopen the log for the second pass, so that its content is not held in memory in between.
   const again = async function* () {
     const silent = () => {};
     yield* read(await open(silent), { ...context, dateOrder, note: silent });
@@ -60,7 +61,7 @@ const look = async (batches: AsyncIterable<readonly LogEvent[]>) => {
   return { devices, codes, from, to, isSorted };
 };
 
-/** Holds the whole log in memory. */
+/** Sorts an unordered log by time. Loads the whole log into memory. */
 async function* sorted(batches: AsyncIterable<readonly LogEvent[]>): AsyncGenerator<LogEvent[]> {
   const events: LogEvent[] = [];
   for await (const batch of batches) for (const event of batch) events.push(event);

@@ -1,15 +1,18 @@
 /**
- * Reads the time of an event as controllers, databases and spreadsheets write it. The result is what
- * the clock showed, in milliseconds since 1970; an offset to UTC is read over.
+ * Parses the timestamp formats that controllers, databases and spreadsheets write. The result is
+ * local time in milliseconds since 1970. A UTC offset in the text is ignored.
  */
 
-/** `2024-05-13 15:00:00.1`, with any signs between the parts. By far the most frequent form. */
+/**
+ * Matches dates such as `2024-05-13 15:00:00.1`, with `-`, `/` or `.` as separator. By far the most
+ * common format.
+ */
 const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ,]+(.+))?$/;
-/** `5/13/2024 3:00:00 PM` and `13.05.2024 15:00:00`. */
+/** Matches dates such as `5/13/2024 3:00:00 PM` and `13.05.2024 15:00:00`. */
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?:[T ,]+(.+))?$/;
-/** `13-May-2024 15:00:00` */
+/** Matches dates such as `13-May-2024 15:00:00`. */
 const DAY_NAMED = /^(\d{1,2})[- ]([a-z]{3})[a-z]*\.?[- ,]+(\d{4}|\d{2})(?:[T ,]+(.+))?$/i;
-/** `May 13 2024 3:00PM` */
+/** Matches dates such as `May 13 2024 3:00PM`. */
 const MONTH_NAMED = /^([a-z]{3})[a-z]*\.? +(\d{1,2}),? +(\d{4})(?:[T ,]+(.+))?$/i;
 const TIME_OF_DAY =
   /^(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,:](\d+))?)? *([ap]\.?m\.?)? *(?:Z|UTC|GMT|[+-]\d{2}(?::?\d{2})?)?$/i;
@@ -17,15 +20,18 @@ const NUMBER = /^\d+(?:[.,]\d+)?$/;
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const DAY_MS = 86_400_000;
-/** Day 0 of spreadsheets is 30 December 1899. */
+/** Spreadsheets count days from 30 December 1899. */
 const SPREADSHEET_EPOCH_MS = -25_569 * DAY_MS;
-/** Spreadsheets count days, and databases seconds, milliseconds, microseconds or nanoseconds. */
+/**
+ * A numeric timestamp below this limit is a spreadsheet day number. A larger one is Unix time in
+ * seconds, milliseconds, microseconds or nanoseconds.
+ */
 const SPREADSHEET_DAYS_MAX = 100_000;
 
-/** Whether the day stands before the month where both are numbers: `13/05/2024`. */
+/** The order of day and month in a numeric date such as `13/05/2024`. */
 export type DateOrder = 'dayFirst' | 'monthFirst';
 
-/** The time, or undefined if the text is no time with a date. */
+/** Parses a timestamp. Returns undefined if the text is invalid or has no date. */
 export const parseClock = (text: string, order?: DateOrder): number | undefined => {
   const trimmed = text.trim();
   if (NUMBER.test(trimmed)) return fromNumber(Number(trimmed.replace(',', '.')));
@@ -37,7 +43,9 @@ export const parseClock = (text: string, order?: DateOrder): number | undefined 
   return isDay && timeMs !== undefined ? dayMs + timeMs : undefined;
 };
 
-/** Which order a date proves: `13/05/2024` has its day first. */
+/**
+ * Returns the date order if the date is unambiguous. For example, `13/05/2024` must be day-first.
+ */
 export const provenOrder = (text: string): DateOrder | undefined => {
   const [, first, , second] = YEAR_LAST.exec(text.trim()) ?? [];
   if (Number(first) > 12) return 'dayFirst';
@@ -59,11 +67,14 @@ const dateIn = (text: string, order: DateOrder | undefined): DateParts | undefin
   return numberedDate(text, order) ?? namedDate(text);
 };
 
-/** Where nothing proves the order, points mean Europe, and slashes and hyphens America. */
+/**
+ * Guesses the order of an ambiguous date: day-first (European) with dots, and month-first (US) with
+ * slashes or hyphens.
+ */
 export const guessedOrder = (text: string): DateOrder =>
   /^\s*\d+\./.test(text) ? 'dayFirst' : 'monthFirst';
 
-/** Whether it is another day with the day first than with the month first. */
+/** True if day-first and month-first parsing give two different valid dates. */
 export const isAmbiguous = (text: string): boolean => {
   const [, first, , second] = YEAR_LAST.exec(text.trim()) ?? [];
   return Number(first) !== Number(second) && Number(first) <= 12 && Number(second) <= 12;
@@ -90,7 +101,10 @@ const namedDate = (text: string): DateParts | undefined => {
 
 const monthNamed = (name: string): number => MONTHS.indexOf(name.toLowerCase()) + 1;
 
-/** `15:00:00.1` or `3:00 PM` in milliseconds; an offset to UTC is read over. */
+/**
+ * Parses a time such as `15:00:00.1` or `3:00 PM` into milliseconds since midnight. Ignores a UTC
+ * offset.
+ */
 export const timeOfDay = (text: string): number | undefined => {
   const [, hour, minute, second = '0', fraction = '0', half] = TIME_OF_DAY.exec(text.trim()) ?? [];
   if (hour === undefined) return undefined;
@@ -105,7 +119,7 @@ export const timeOfDay = (text: string): number | undefined => {
 const fromNumber = (value: number): number => {
   if (value < SPREADSHEET_DAYS_MAX) return Math.round(SPREADSHEET_EPOCH_MS + value * DAY_MS);
   let ms = value * 1000;
-  // No log is from after the year 5000.
+  // Infer the unit by assuming that no log is dated after the year 5000.
   while (ms > 1e14) ms /= 1000;
   return Math.round(ms);
 };

@@ -1,4 +1,4 @@
-/** Logs as tables of text: exports of databases, of controllers' own programs, of spreadsheets. */
+/** Reads CSV event logs, as exported by databases, controller software and spreadsheets. */
 import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -42,7 +42,10 @@ const eventsOf = (
   return events;
 };
 
-/** The last line has no end if the file was cut off, and then is no whole event. */
+/**
+ * Parses the unterminated last line, if any. If the line is invalid, the file is reported as
+ * truncated and the line is skipped.
+ */
 const withoutHalfEvent = (
   csv: CsvReader<EventColumn>,
   reading: Reading,
@@ -53,12 +56,14 @@ const withoutHalfEvent = (
     return eventsOf(lines, csv, reading);
   } catch (error) {
     if (!(error instanceof LogError)) throw error;
-    note(`${reading.source.name} is cut off in line ${lines[0]?.number}; it was read to there`);
+    note(
+      `${reading.source.name} is truncated at line ${lines[0]?.number}; using the readable part`,
+    );
     return [];
   }
 };
 
-/** The text of a file in pieces, in the encoding that its first bytes show. */
+/** Yields the text of a file in chunks. The encoding is detected from the first bytes. */
 export async function* textOf(source: LogSource): AsyncGenerator<string> {
   const decoder = new InputDecoder();
   try {

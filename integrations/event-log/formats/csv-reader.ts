@@ -1,31 +1,37 @@
 /**
- * Reads tables of text as databases, spreadsheets and people save them: any separator, lines before
- * the header, quotes, empty lines.
+ * A lenient streaming CSV parser for files from databases, spreadsheets and text editors. It
+ * detects the separator, and accepts lines before the header, quoted values and empty lines.
  */
 import { splitLine } from '../../../protocol/csv-line.ts';
 import { LogError } from '../log-error.ts';
 import { findColumns, type Names } from './column-names.ts';
 
-/** The columns of a table, and those without which it is useless. */
+/** The columns to read from a table, and which of them are required. */
 export interface Wanted<Column extends string> {
   readonly names: Names<Column>;
   readonly required: readonly Column[];
 }
 
 export interface CsvLine {
-  /** Counted from 1. */
+  /** The line number, starting at 1. */
   readonly number: number;
   readonly fields: readonly string[];
 }
 
 const SEPARATORS = [',', ';', '\t', '|'];
-/** Exports begin with a title, an address or `sep=;` at the most. */
+/**
+ * Limits the search for the header. Only a few lines precede it in exports, such as a title, an
+ * address or `sep=;`.
+ */
 const LINES_BEFORE_HEADER_MAX = 20;
-/** `-----,-----` below the header, and `(12 rows affected)` at the end, as SQL Server prints them. */
+/**
+ * Matches the lines that SQL Server adds: `-----,-----` below the header, and `(12 rows affected)`
+ * at the end.
+ */
 const DECORATION = /^[-\s,;|\t]*$|^\(\d+ rows? affected\)$/i;
 
 export class CsvReader<Column extends string> {
-  /** Where each column stands, once the header was read. */
+  /** The index of each column. Undefined until the header has been read. */
   columns: Partial<Record<Column, number>> | undefined;
   readonly #file: string;
   readonly #wanted: Wanted<Column>;
@@ -40,16 +46,19 @@ export class CsvReader<Column extends string> {
     this.#wanted = wanted;
   }
 
-  /** The lines that a further piece of the text completes. Throws `LogError` without a header. */
+  /**
+   * Consumes a chunk of text and returns the lines that it completes. Throws `LogError` if no
+   * header is found.
+   */
   read(piece: string): CsvLine[] {
     const text = this.#rest + piece;
-    // A line break may be cut between its two characters.
+    // Keep a trailing CR in the buffer, because a CRLF may be split across two chunks.
     const end = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r', text.length - 2)) + 1;
     this.#rest = text.slice(end);
     return end === 0 ? [] : this.#linesOf(text.slice(0, end));
   }
 
-  /** The last line, which may have no end. */
+  /** Ends the input, and returns the last line if it is unterminated. */
   end(): CsvLine[] {
     const lines = this.#linesOf(this.#rest);
     this.#rest = '';
@@ -70,7 +79,10 @@ export class CsvReader<Column extends string> {
     return read;
   }
 
-  /** Throws `LogError` if a value contains the separator, because all that follow would be misread. */
+  /**
+   * Splits a line into fields. Throws `LogError` if an unquoted value contains the separator,
+   * because the following fields would be misaligned.
+   */
   #fieldsOf(line: string): string[] {
     const fields = splitLine(line, this.#separator);
     if (fields.length > this.#width && fields.slice(this.#width).some((field) => field !== '')) {
@@ -82,7 +94,7 @@ export class CsvReader<Column extends string> {
     return fields;
   }
 
-  /** Takes the line as the header if it names all required columns. */
+  /** Accepts the line as the header if it contains all required columns. */
   #look(line: string): void {
     const { names, required } = this.#wanted;
     this.#first ??= line;
@@ -109,8 +121,8 @@ export class CsvReader<Column extends string> {
     const missing = required.filter((column) => found[column] === undefined);
     const shown = first.length > 80 ? `${first.slice(0, 80)}…` : first;
     return new LogError(
-      `${this.#file}:1 names no column ${missing.join(', ')}, but “${shown}”; ` +
-        `begin the file with a line such as ${Object.keys(names).join(',')}`,
+      `${this.#file}:1 has no column ${missing.join(', ')} (found “${shown}”); ` +
+        `start the file with a header such as ${Object.keys(names).join(',')}`,
     );
   }
 }

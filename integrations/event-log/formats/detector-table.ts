@@ -1,4 +1,4 @@
-/** Reads a table of detectors: CSV, Parquet or JSON. */
+/** Parses a detector configuration table in CSV, Parquet or JSON format. */
 
 import { plain } from '../../../protocol/csv-line.ts';
 import { type Detector, PURPOSES } from '../detectors.ts';
@@ -23,16 +23,16 @@ const COLUMNS: Wanted<Column> = {
   required: ['DeviceId', 'Phase', 'Function', 'Parameter'],
 };
 
-/** A row of the file, and where it stands. */
+/** A row of the detector table, with its location for error messages. */
 interface Entry {
-  readonly place: string;
+  readonly location: string;
   readonly values: Readonly<Partial<Record<Column, unknown>>>;
 }
 
-/** Throws `LogError`. */
+/** Parses the detectors in `source`. Throws `LogError` if the table is malformed or empty. */
 export const detectorsIn = async (source: LogSource): Promise<Detector[]> => {
   const head = new Uint8Array(await source.slice(0, 4));
-  /** A line that comes twice would count each vehicle twice. */
+  /** Keyed by content, because a duplicate row would count each vehicle twice. */
   const detectors = new Map<string, Detector>();
   const entries = isParquet(head) ? parquetEntries(source) : textEntries(source);
   for await (const entry of entries) {
@@ -43,12 +43,12 @@ export const detectorsIn = async (source: LogSource): Promise<Detector[]> => {
   return [...detectors.values()];
 };
 
-const detectorOf = ({ place, values }: Entry): Detector => {
+const detectorOf = ({ location, values }: Entry): Detector => {
   const number = (column: Column): number => {
     const value = wholeNumberIn(values[column]);
     if (Number.isInteger(value) && value >= 0) return value;
     throw new LogError(
-      `${place}: ${column} must be a whole number, but is “${values[column] ?? ''}”; correct the row`,
+      `${location}: ${column} must be a whole number, but is “${values[column] ?? ''}”; correct the row`,
     );
   };
   const purpose = String(values.Function ?? '').trim();
@@ -65,7 +65,7 @@ async function* parquetEntries(source: LogSource): AsyncGenerator<Entry> {
     for (let k = 0; k < length; k += 1) {
       const { DeviceId, Phase, Function: purpose, Parameter } = values;
       yield {
-        place: `${source.name}, row ${start + k + 1}`,
+        location: `${source.name}, row ${start + k + 1}`,
         values: {
           DeviceId: DeviceId?.[k],
           Phase: Phase?.[k],
@@ -87,35 +87,38 @@ async function* textEntries(source: LogSource): AsyncGenerator<Entry> {
 const csvEntries = (name: string, text: string): Entry[] => {
   const csv = new CsvReader(name, COLUMNS);
   const entryOf = ({ number, fields }: CsvLine): Entry => {
-    const places = Object.entries(csv.columns ?? {});
-    const values = Object.fromEntries(places.map(([column, place]) => [column, fields[place]]));
-    return { place: `${name}:${number}`, values };
+    const indexes = Object.entries(csv.columns ?? {});
+    const values = Object.fromEntries(indexes.map(([column, index]) => [column, fields[index]]));
+    return { location: `${name}:${number}`, values };
   };
   return [...csv.read(text), ...csv.end()].map(entryOf);
 };
 
-/** A list of objects, or an object a line. */
+/** Parses a JSON array of objects, or JSON Lines with one object per line. */
 const jsonEntries = (name: string, text: string): Entry[] => {
   const isList = text.trimStart().startsWith('[');
-  const parse = (part: string, place: string) => {
+  const parse = (part: string, location: string) => {
     try {
       return JSON.parse(part) as unknown;
     } catch (error) {
-      throw new LogError(`${place} is not valid JSON: ${(error as Error).message}`);
+      throw new LogError(`${location} is not valid JSON: ${(error as Error).message}`);
     }
   };
-  const lines = text.split('\n').map((line, k) => ({ line, place: `${name}:${k + 1}` }));
+  const lines = text.split('\n').map((line, k) => ({ line, location: `${name}:${k + 1}` }));
   const rows = isList
-    ? (parse(text, name) as unknown[]).map((row, k) => ({ row, place: `${name}, entry ${k + 1}` }))
+    ? (parse(text, name) as unknown[]).map((row, k) => ({
+        row,
+        location: `${name}, entry ${k + 1}`,
+      }))
     : lines
         .filter(({ line }) => line.trim() !== '')
-        .map(({ line, place }) => ({ row: parse(line, place), place }));
-  return rows.map(({ row, place }) => ({ place, values: valuesIn(row) }));
+        .map(({ line, location }) => ({ row: parse(line, location), location }));
+  return rows.map(({ row, location }) => ({ location, values: valuesIn(row) }));
 };
 
 const valuesIn = (row: unknown): Entry['values'] => {
   const fields = Object.entries(row ?? {});
   const names = fields.map(([name]) => name);
-  const places = Object.entries(findColumns(names, COLUMNS.names));
-  return Object.fromEntries(places.map(([column, place]) => [column, fields[place]?.[1]]));
+  const indexes = Object.entries(findColumns(names, COLUMNS.names));
+  return Object.fromEntries(indexes.map(([column, index]) => [column, fields[index]?.[1]]));
 };

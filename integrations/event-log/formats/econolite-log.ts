@@ -1,7 +1,7 @@
 /**
- * Econolite's event logs (`.dat`; compressed: `.datZ`), which other makers write as well. After a
- * header in text, each event has four bytes: code, parameter, and tenths of a second since the time
- * at the top, the higher byte first.
+ * Reads Econolite event logs (`.dat`, or compressed `.datZ`), a format that other vendors also
+ * write. A text header is followed by four bytes per event: the code, the parameter, and a
+ * big-endian offset in tenths of a second from the start time in the header.
  */
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -9,17 +9,23 @@ import { parseClock } from './clock-text.ts';
 import { latin1Of } from './latin1.ts';
 import type { LogReader } from './log-source.ts';
 
-/** The last line of the header. */
+/** The text that identifies the last line of the header. */
 const HEADER_END = 'Phases in use';
-/** The header has seven lines: version, file, intersection, two addresses, begin, phases. */
+/**
+ * The header has seven lines: version, file name, intersection, IP address, MAC address, start time
+ * and phases.
+ */
 export const HEADER_BYTES_MAX = 4_096;
-/** The header begins with the time: `05-13-2024 15:00:00` or `5/13/2024 3:00:00 PM`. */
+/**
+ * Matches the start time at the beginning of the header: `05-13-2024 15:00:00` or `5/13/2024
+ * 3:00:00 PM`.
+ */
 const BEGIN = /^[\d\s/.:-]+(?:[ap]m)?/i;
 const EVENT_BYTES = 4;
-/** The tenths begin anew after this many: an hour and 49 minutes. */
+/** The 16-bit offset wraps around after this many tenths of a second (1 hour 49 minutes). */
 const TENTHS = 65_536;
 
-/** Whether a file that begins with these bytes is such a log. */
+/** True if the first bytes of a file contain an Econolite header. */
 export const isEconolite = (head: Uint8Array): boolean => headerOf(head) !== undefined;
 
 interface Header {
@@ -34,19 +40,22 @@ const headerOf = (head: Uint8Array): Header | undefined => {
   return last < 0 || end < 0 ? undefined : { text, length: end + 1 };
 };
 
-/** A controller begins a new file at least every hour or so, so it is read at once. */
+/**
+ * Reads the whole file into memory, because a controller starts a new file about every hour or
+ * sooner.
+ */
 export const readEconoliteLog: LogReader = async function* (source, { device, note }) {
   const bytes = new Uint8Array(await source.slice(0));
   const header = headerOf(bytes);
   const begin = header && parseClock(BEGIN.exec(header.text)?.[0] ?? '');
   if (!header || begin === undefined) {
     throw new LogError(
-      `${source.name} does not begin with the time of an Econolite log; copy it from the controller again`,
+      `${source.name} has no start time in its Econolite header; copy it from the controller again`,
     );
   }
   const count = Math.floor((bytes.length - header.length) / EVENT_BYTES);
   if (header.length + count * EVENT_BYTES < bytes.length) {
-    note(`${source.name} is cut off in the middle of an event; it was read to there`);
+    note(`${source.name} is truncated in the middle of an event; using the readable part`);
   }
   yield eventsIn(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), { begin, device });
 };

@@ -1,4 +1,4 @@
-/** Makes events of the rows of a table, whose values are text, numbers or dates. */
+/** Converts table rows to events. Cell values may be strings, numbers or dates. */
 
 import { LogError } from '../log-error.ts';
 import { EVENT_NUMBER_MAX, type LogEvent } from '../log-event.ts';
@@ -8,7 +8,10 @@ import { LogClock } from './log-clock.ts';
 
 export type EventColumn = 'TimeStamp' | 'DeviceId' | 'EventId' | 'Parameter';
 
-/** The columns of a log. Many controllers write a log of their own, which does not name them. */
+/**
+ * The columns of an event log. `DeviceId` is optional, because many controllers omit it from their
+ * own logs.
+ */
 export const EVENT_COLUMNS: Wanted<EventColumn> = {
   names: {
     TimeStamp: ['DateTime', 'EventTime', 'Time'],
@@ -32,44 +35,46 @@ export const EVENT_COLUMNS: Wanted<EventColumn> = {
   required: ['TimeStamp', 'EventId', 'Parameter'],
 };
 
-/** The values of a row: text, numbers or dates. */
+/** The cells of a row: strings, numbers or dates. */
 export type EventValues = Readonly<Partial<Record<EventColumn, unknown>>>;
 
-/** A whole number as tables have it: `82`, `82.0`, `82,0`; NaN for what is none. */
+/**
+ * Parses an integer cell such as `82`, `82.0` or `82,0`. Returns NaN if the cell is not a number.
+ */
 export const wholeNumberIn = (value: unknown): number => {
   if (typeof value !== 'string') return value === null ? Number.NaN : Number(value);
   const number = value.trim() === '' ? Number.NaN : Number(value);
   return Number.isNaN(number) ? Number(/^\s*(-?\d+),0*\s*$/.exec(value)?.[1]) : number;
 };
 
-/** The same cabinet has the same name in the log and in the file of detectors. */
+/** Normalises a device id, so that the ids in the log and in the detector file match. */
 export const deviceName = (value: unknown): string =>
   String(value ?? '')
     .trim()
     .replace(/^(\d+)[.,]0+$/, '$1');
 
-/** Reads the rows of one table. */
+/** Parses the rows of one table into events. */
 export class EventRows {
   readonly #device: string;
   readonly #clock: LogClock;
 
-  /** `device` is the cabinet of a log that names none. */
+  /** `device` is the device id for rows that contain none. */
   constructor(device: string, order?: DateOrder) {
     this.#device = device;
     this.#clock = new LogClock(order);
   }
 
-  /** Says how a date was read that may mean two days. */
+  /** Returns a warning if an ambiguous date was parsed as month-first. */
   dateRemark(): string | undefined {
     const { guess } = this.#clock;
     if (guess === undefined || guessedOrder(guess) === 'dayFirst') return undefined;
     const day = new Date(this.#clock.read(guess) ?? 0).toISOString().slice(0, 10);
-    return `“${guess}” was read as ${day}, with the month first; if that is wrong, write dates as ${day}`;
+    return `“${guess}” was parsed as ${day} (month first); if that is wrong, write dates in the format ${day}`;
   }
 
   /**
-   * The event, or undefined for numbers that no event has: databases mark gaps with -1. Throws
-   * `LogError`; `place` is where the row stands.
+   * Parses a row. Returns undefined if the code or parameter is out of range, because databases
+   * mark gaps with -1. Throws `LogError`, with the row's location from `getLocation`.
    */
   event(values: EventValues, place: () => string): LogEvent | undefined {
     const event = {
@@ -85,9 +90,9 @@ export class EventRows {
     const at = value instanceof Date ? value.getTime() : this.#clock.read(String(value ?? ''));
     if (at !== undefined && !Number.isNaN(at)) return at;
     const remedy = /^\s*\d{1,2}:\d{2}/.test(String(value))
-      ? 'it has no date; export the log again with the whole time, not as a spreadsheet shows it'
-      : 'write it as 2024-05-13 15:00:00.1';
-    throw new LogError(`${place()}: the TimeStamp “${value}” cannot be read; ${remedy}`);
+      ? 'it has no date; export the log again with full timestamps, not as a spreadsheet displays them'
+      : 'use the format 2024-05-13 15:00:00.1';
+    throw new LogError(`${place()}: cannot parse the TimeStamp “${value}”; ${remedy}`);
   }
 }
 

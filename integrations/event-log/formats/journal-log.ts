@@ -1,6 +1,7 @@
 /**
- * Journals of Greenwave (`--json`), as event logs of their intersections. A journal has neither
- * detectors nor the calls of vehicles. It describes the intersections somewhere, so it is read twice.
+ * Reads a Greenwave journal (`--json`) as the event logs of its intersections. A journal contains
+ * no detector events or vehicle calls. Intersection descriptions can appear anywhere in a journal,
+ * so it is read twice.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
@@ -12,7 +13,7 @@ import { wallClockIn } from '../recording/wall-clock.ts';
 import { textOf } from './csv-log.ts';
 import type { LogReader, LogSource } from './log-source.ts';
 
-/** Whether a text that begins so is a journal. */
+/** True if the start of a text looks like a journal. */
 export const isJournal = (begin: string): boolean =>
   /^\s*\{("opening"|"t":\s*-?\d[^\n]*"kind")/.test(begin);
 
@@ -28,7 +29,7 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
   for await (const use of linesOf(source, note)) use(learn);
   if (found.size === 0) {
     throw new LogError(
-      `${source.name} describes no intersection; take a journal from the start of its district`,
+      `${source.name} describes no intersections; use a journal recorded from the start of the district`,
     );
   }
   const intersections = [...found.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
@@ -50,7 +51,7 @@ const translated = (source: LogSource, intersections: readonly Intersection[]) =
     const numbers = numbersOf({ intersections });
     return { numbers, journal: journalEvents({ intersections }, numbers) };
   } catch {
-    throw new LogError(`${source.name} describes an intersection that cannot be understood`);
+    throw new LogError(`${source.name} contains an invalid intersection description`);
   }
 };
 
@@ -67,7 +68,9 @@ const describedIn = (line: JournalLine | Opening): readonly Intersection[] => {
   return members.flatMap(({ intersection }) => intersection ?? []);
 };
 
-/** Applies a function to a line. Whatever fails then is not as Greenwave writes it. */
+/**
+ * Parses a line and passes it to a callback. Any exception is reported as an invalid journal line.
+ */
 type UseLine = <T>(read: (line: JournalLine | Opening) => T) => T;
 
 async function* linesOf(source: LogSource, note: (text: string) => void): AsyncGenerator<UseLine> {
@@ -79,7 +82,7 @@ async function* linesOf(source: LogSource, note: (text: string) => void): AsyncG
       try {
         return read(JSON.parse(text));
       } catch {
-        throw new LogError(`${source.name}:${number} is no line of a journal`);
+        throw new LogError(`${source.name}:${number} is not a valid journal line`);
       }
     };
   };
@@ -89,7 +92,7 @@ async function* linesOf(source: LogSource, note: (text: string) => void): AsyncG
     for (const line of lines) if (line.trim() !== '') yield parse(line);
   }
   if (rest.trim() === '') return;
-  // Its writer still runs, or was killed.
+  // The last line has no line break if the writing process is still running or was killed.
   if (rest.trimEnd().endsWith('}')) yield parse(rest);
-  else note(`${source.name} is cut off in the middle of a line; it was read to there`);
+  else note(`${source.name} is truncated in the middle of a line; using the readable part`);
 }

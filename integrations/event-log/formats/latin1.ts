@@ -1,2 +1,2 @@
-/** A character for each byte, for headers. The page has no `Buffer`. */
+/** Decodes file headers as Latin-1. Avoids `Buffer`, which the web UI does not have. */
 export const latin1Of = (bytes: Uint8Array): string => String.fromCharCode(...bytes);

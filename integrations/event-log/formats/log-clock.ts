@@ -1,6 +1,6 @@
 /**
- * Reads the times of one log. It has millions of them, on few days, so the last date is remembered,
- * and the usual form of the time of day is read without regular expressions.
+ * Parses the timestamps of one log. A log has millions of timestamps on a few dates, so the last
+ * date is cached, and the common time format is parsed without regular expressions.
  */
 import {
   type DateOrder,
@@ -11,18 +11,22 @@ import {
   timeOfDay,
 } from './clock-text.ts';
 
-/** A date proves another order than the one by which earlier dates were read. */
+/**
+ * Thrown when a date shows that earlier dates were parsed with the wrong order of day and month.
+ */
 export class DateOrderError extends Error {
   readonly order: DateOrder;
 
   constructor(order: DateOrder) {
-    super('the order of day and month is another');
+    super('the guessed order of day and month was wrong');
     this.order = order;
   }
 }
 
 export class LogClock {
-  /** The first date that was read by a guess, unless another date has proved the order. */
+  /**
+   * The first ambiguous date whose order was guessed. Cleared when a later date confirms the guess.
+   */
   guess: string | undefined;
   #order: DateOrder | undefined;
   #date: string | undefined;
@@ -33,8 +37,8 @@ export class LogClock {
   }
 
   /**
-   * The time, or undefined if the text is no time with a date. Throws `DateOrderError` if the log has
-   * to be read again, in this order.
+   * Parses a timestamp. Returns undefined if the text is invalid or has no date. Throws
+   * `DateOrderError` if the log must be parsed again with a different date order.
    */
   read(text: string): number | undefined {
     const colon = text.indexOf(':');
@@ -65,7 +69,7 @@ export class LogClock {
 }
 
 const ZERO = 48;
-/** NaN if there is anything else. */
+/** Parses a range of decimal digits. Returns NaN if the range contains any other character. */
 const digits = (text: string, from: number, to: number): number => {
   let value = 0;
   for (let k = from; k < to; k += 1) {
@@ -76,7 +80,10 @@ const digits = (text: string, from: number, to: number): number => {
   return value;
 };
 
-/** `15:00:00.1` from this place to the end; undefined for other forms. */
+/**
+ * Fast path for a time such as `15:00:00.1` that starts at `start`. Returns undefined for other
+ * formats.
+ */
 const quickTimeOfDay = (text: string, start: number): number | undefined => {
   const [hour, minute] = [digits(text, start, start + 2), digits(text, start + 3, start + 5)];
   const second = digits(text, start + 6, start + 8);

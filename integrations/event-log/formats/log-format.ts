@@ -1,4 +1,4 @@
-/** Recognises the format of a log by its content. Names of files say little: `.dat` is many things. */
+/** Detects the format of a log from its content. File extensions such as `.dat` are ambiguous. */
 import { LogError } from '../log-error.ts';
 import { readCsvLog } from './csv-log.ts';
 import { HEADER_BYTES_MAX, isEconolite, readEconoliteLog } from './econolite-log.ts';
@@ -10,20 +10,20 @@ import { readParquetLog } from './parquet-log.ts';
 
 const KNOWN = 'CSV, Econolite .dat or .datZ, MAXTIME XML, or Parquet';
 
-/** Throws `LogError` for what is no log. */
+/** Returns the reader for the log's format. Throws `LogError` if the format is not supported. */
 export const readerFor = async (source: LogSource): Promise<LogReader> => {
   const head = new Uint8Array(await source.slice(0, Math.min(source.byteLength, HEADER_BYTES_MAX)));
   const begin = latin1Of(head);
-  // A power cut may leave a file without content among hundreds of good ones.
+  // Accept an empty file, because a power failure can leave one among hundreds of valid files.
   if (head.length === 0) return async function* () {};
   if (isParquet(head)) return readParquetLog;
   if (isEconolite(head)) return readEconoliteLog;
   if (begin.startsWith('PK')) {
     throw new LogError(
-      `${source.name} is a workbook or a zip archive; save the sheet as CSV, or unpack the archive`,
+      `${source.name} is a workbook or a zip archive; save the sheet as CSV, or extract the archive`,
     );
   }
-  // In UTF-16, every other byte is zero.
+  // Strip the byte order mark, and the zero bytes of UTF-16 text.
   const text = begin.replace(/^(ÿþ|þÿ|ï»¿)/, '').replaceAll('\0', '');
   if (/^\s*</.test(text)) return readMaxtimeLog;
   if (isJournal(text)) return readJournalLog;
@@ -33,6 +33,6 @@ export const readerFor = async (source: LogSource): Promise<LogReader> => {
 
 export const isParquet = (head: Uint8Array): boolean => latin1Of(head.subarray(0, 4)) === 'PAR1';
 
-/** Text has no control characters but tabs and line breaks. */
+/** True if the text contains no control characters other than tabs, form feeds and line breaks. */
 const isText = (text: string): boolean =>
   [...text].every((sign) => sign >= ' ' || '\t\n\f\r'.includes(sign));

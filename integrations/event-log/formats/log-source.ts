@@ -1,26 +1,28 @@
-/** What a log is read from, and what a reader of a format gives back. */
+/** The input and output types that all log format readers share. */
 import type { Compressors } from 'hyparquet';
 import type { LogEvent } from '../log-event.ts';
 import type { DateOrder } from './clock-text.ts';
 
-/** The bytes of a log. It is read twice: once to learn its time, and once to count. */
+/**
+ * The bytes of a log. A log is read twice: first to find its time range, then to compute measures.
+ */
 export interface LogSource {
-  /** For messages. */
+  /** The name of the log in error messages and warnings. */
   readonly name: string;
   readonly byteLength: number;
   slice(start: number, end?: number): Promise<ArrayBuffer>;
   stream(): AsyncIterable<Uint8Array>;
-  /** What unpacks the columns of Parquet. Without it only the usual codec, Snappy, is known. */
+  /** Loads the Parquet decompressors. If omitted, only the default codec, Snappy, is supported. */
   readonly codecs?: () => Promise<Compressors>;
 }
 
 export interface ReaderContext {
-  /** The cabinet of a log that names none. */
+  /** The device id for a log that contains none. */
   readonly device: string;
   readonly dateOrder?: DateOrder | undefined;
-  /** Is told what was left out, and why. */
+  /** Called with a warning that describes skipped data and the reason. */
   readonly note: (text: string) => void;
 }
 
-/** Reads events in the order of the file, some thousand at once. Throws `LogError`. */
+/** Yields events in file order, in batches of a few thousand. Throws `LogError`. */
 export type LogReader = (source: LogSource, context: ReaderContext) => AsyncIterable<LogEvent[]>;

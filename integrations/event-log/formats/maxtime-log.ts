@@ -1,6 +1,6 @@
 /**
- * The XML that MAXTIME controllers serve (`/v1/asclog/xml/full`): an element `Event` for each event,
- * with its time, code and parameter as attributes.
+ * Reads the XML that MAXTIME controllers serve at `/v1/asclog/xml/full`. Each event is an `Event`
+ * element with its time, code and parameter as attributes.
  */
 import sax from 'sax';
 import { LogError } from '../log-error.ts';
@@ -29,7 +29,7 @@ export const readMaxtimeLog: LogReader = async function* (source, context) {
     const [reason = ''] = error.message.split('\n');
     if (!/^(Unclosed root tag|Unexpected end)/.test(reason)) {
       throw new LogError(
-        `${place()} is not valid XML: ${reason}; save it from the controller again`,
+        `${place()} is not valid XML: ${reason}; download it from the controller again`,
       );
     }
   };
@@ -41,10 +41,10 @@ export const readMaxtimeLog: LogReader = async function* (source, context) {
   parser.close();
   if (!hasEvents) {
     throw new LogError(
-      `${source.name} is XML without an element “Event”; save /v1/asclog/xml/full of the controller`,
+      `${source.name} is XML but has no “Event” element; download /v1/asclog/xml/full from the controller`,
     );
   }
   if (isCutOff) {
-    context.note(`${source.name} is cut off in the middle of an event; it was read to there`);
+    context.note(`${source.name} is truncated in the middle of an event; using the readable part`);
   }
 };

@@ -1,4 +1,4 @@
-/** Logs in Parquet, as Oregon's tools and data lakes keep them. */
+/** Reads event logs in Parquet format, which Oregon DOT's tools and data lakes use. */
 import type { LogEvent } from '../log-event.ts';
 import { EVENT_COLUMNS, EventRows } from './event-columns.ts';
 import type { LogReader } from './log-source.ts';

@@ -1,14 +1,14 @@
-/** Reads tables in Parquet, row group by row group. Only the columns that are wanted are decoded. */
+/** Reads Parquet tables one row group at a time. Only the requested columns are decoded. */
 import { LogError } from '../log-error.ts';
 import { findColumns } from './column-names.ts';
 import type { Wanted } from './csv-reader.ts';
 import type { LogSource } from './log-source.ts';
 
-/** Rows that follow one another, column by column. */
+/** The values of consecutive rows, stored by column. */
 export type ColumnValues<Column extends string> = Partial<Record<Column, ArrayLike<unknown>>>;
 
 interface RowGroup<Column extends string> {
-  /** The place of the first row, counted from 0. */
+  /** The zero-based index of the first row in the group. */
   readonly start: number;
   readonly length: number;
   readonly values: ColumnValues<Column>;
@@ -18,7 +18,8 @@ export async function* readParquet<Column extends string>(
   source: LogSource,
   { names, required }: Wanted<Column>,
 ): AsyncGenerator<RowGroup<Column>> {
-  // Loaded on demand: most logs are not Parquet, and users would notice the time it takes to load.
+  // Imported lazily, because most logs are not Parquet and loading the library takes noticeable
+  // time.
   const { parquetMetadataAsync, parquetRead, parquetSchema } = await import('hyparquet');
   const compressors = await source.codecs?.();
   const metadata = await whole(source, () => parquetMetadataAsync(source));
@@ -27,7 +28,7 @@ export async function* readParquet<Column extends string>(
   const missing = required.filter((column) => columns[column] === undefined);
   if (missing.length > 0) {
     throw new LogError(
-      `${source.name} has no column ${missing.join(', ')}, but ${given.join(', ')}; rename its columns`,
+      `${source.name} has no column ${missing.join(', ')} (found ${given.join(', ')}); rename its columns`,
     );
   }
   let start = 0;
@@ -56,7 +57,10 @@ export async function* readParquet<Column extends string>(
   }
 }
 
-/** The table of contents of a Parquet file is at its end. */
+/**
+ * Runs `read`, and rethrows Parquet errors as `LogError`. A truncated file cannot be read in part,
+ * because Parquet stores its metadata at the end.
+ */
 const whole = async <T>(source: LogSource, read: () => Promise<T>): Promise<T> => {
   try {
     return await read();
@@ -64,11 +68,12 @@ const whole = async <T>(source: LogSource, read: () => Promise<T>): Promise<T> =
     const { message } = error as Error;
     if (/unsupported compression/.test(message)) {
       throw new LogError(
-        `${source.name} is compressed in a way that only greenwave measures reads; export it as CSV, or with Snappy`,
+        `${source.name} uses a compression codec that only greenwave measures supports; ` +
+          'export it as CSV, or with Snappy compression',
       );
     }
     throw new LogError(
-      `${source.name} is a Parquet file, but damaged or cut off (${message}); copy or export it again`,
+      `${source.name} is a corrupt or truncated Parquet file (${message}); copy or export it again`,
     );
   }
 };

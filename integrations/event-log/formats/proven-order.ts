@@ -1,8 +1,11 @@
-/** Finds out whether the day or the month stands first in the dates of a log. */
+/** Determines whether the dates in a log are day-first or month-first. */
 import type { DateOrder } from './clock-text.ts';
 import { DateOrderError } from './log-clock.ts';
 
-/** Reads again if a later date shows that its day stands before its month, or after it. */
+/**
+ * Runs `read`, and retries with the correct date order if a later date contradicts the initial
+ * guess.
+ */
 export const inProvenOrder = async <Found>(read: (order?: DateOrder) => Promise<Found>) => {
   try {
     return { found: await read(), dateOrder: undefined };

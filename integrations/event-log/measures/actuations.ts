@@ -1,11 +1,11 @@
-/** How often each detector was switched on. */
+/** The actuations measure: the number of detector-on events per detector and bin. */
 import { DETECTOR_ON } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
 export const actuations: Measure = {
   name: 'actuations',
-  title: 'vehicles and others that each detector counted',
+  title: 'number of actuations per detector',
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total'],
   isBinned: true,
   count: ({ device, binMs }, give) => {

@@ -1,4 +1,4 @@
-/** All measures, in the order in which they are printed. */
+/** The list of all performance measures, in output order. */
 import { actuations } from './actuations.ts';
 import { arrivalOnGreen } from './arrival-on-green.ts';
 import { coordination } from './coordination.ts';

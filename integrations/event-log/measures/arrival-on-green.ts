@@ -1,4 +1,7 @@
-/** The share of vehicles that came while their phase was green: how well coordination works. */
+/**
+ * The arrival on green measure: the proportion of vehicles that arrive while their phase is green.
+ * It indicates the quality of coordination.
+ */
 import { GREEN } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import { detectedArrivals } from './detected-arrivals.ts';
@@ -6,14 +9,16 @@ import type { Measure } from './measure.ts';
 
 export const arrivalOnGreen: Measure = {
   name: 'arrival_on_green',
-  title: 'share of vehicles that came on green',
+  title: 'proportion of vehicles that arrived on green',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Total_Actuations', 'Percent_AOG'],
   purpose: 'Advance',
   isBinned: true,
   count: (cabinet, give) => {
     const { device: DeviceId, binMs } = cabinet;
     const totals = new Bins(binMs, () => ({ all: 0, onGreen: 0 }));
-    /** What each phase shows. Before its first change nothing is known, and it is no green. */
+    /**
+     * The current signal state of each phase. A phase counts as not green until its first change.
+     */
     const shown = new Map<number, number>();
     const settings = { purpose: 'Advance', latencyMs: 0 } as const;
     const { add, end } = detectedArrivals(cabinet, settings, {
@@ -29,7 +34,7 @@ export const arrivalOnGreen: Measure = {
       end: () => {
         end();
         for (const [TimeStamp, Phase, { all, onGreen }] of totals) {
-          // Oregon's package has no row without green.
+          // Oregon DOT's `atspm` package omits bins without arrivals on green.
           if (onGreen === 0) continue;
           give({ TimeStamp, DeviceId, Phase, Total_Actuations: all, Percent_AOG: onGreen / all });
         }

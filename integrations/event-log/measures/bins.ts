@@ -1,9 +1,12 @@
-/** Adds up by interval, and within it by phase, detector or code. */
+/** Aggregates values by time bin, and within a bin by phase, detector or event code. */
 
-/** The beginning of the interval. Intervals divide the day, so they begin at midnight. */
+/**
+ * Returns the start of the bin that contains `at`. Bin lengths divide a day, so bins align with
+ * midnight.
+ */
 export const binOf = (at: number, binMs: number): number => Math.floor(at / binMs) * binMs;
 
-/** The value of a key, which is made when it is asked for first. */
+/** Returns the value for a key, creating and storing it on first access. */
 export const present = <Key, Value>(
   map: Map<Key, Value>,
   key: Key,
@@ -21,19 +24,19 @@ export class Bins<Sum> {
   readonly #begin: () => Sum;
   readonly #sums = new Map<number, Map<number, Sum>>();
 
-  /** `begin` makes the sum of nothing. */
+  /** `createSum` returns the initial value of an accumulator. */
   constructor(binMs: number, begin: () => Sum) {
     this.#binMs = binMs;
     this.#begin = begin;
   }
 
-  /** The sum to add to. */
+  /** Returns the accumulator for a time and key, creating it if necessary. */
   at(time: number, key: number): Sum {
     const sums = present(this.#sums, binOf(time, this.#binMs), () => new Map<number, Sum>());
     return present(sums, key, this.#begin);
   }
 
-  /** In order of time and key. */
+  /** Iterates over the accumulators, sorted by bin and then by key. */
   *[Symbol.iterator](): Generator<readonly [bin: Date, key: number, sum: Sum]> {
     for (const [bin, sums] of inOrder(this.#sums)) {
       for (const [key, sum] of inOrder(sums)) yield [new Date(bin), key, sum];

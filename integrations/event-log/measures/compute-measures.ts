@@ -7,7 +7,7 @@ import { withReadErrors } from '../files/read-errors.ts';
 import { type EventLogOptions, surveyLogs } from '../files/read-event-logs.ts';
 import type { SurveyedLog } from '../files/survey.ts';
 import { MEASURES } from './all-measures.ts';
-import { type CountOptions, countEvents } from './count-events.ts';
+import { type AggregationSettings, countEvents } from './count-events.ts';
 import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';
 import { type Given, gapsText, whyLeftOut, withoutDetectors } from './skip-reasons.ts';
 
@@ -17,7 +17,7 @@ export interface MeasureOptions extends EventLogOptions {
   readonly measures?: readonly MeasureName[] | undefined;
   /** The path of the table that maps detectors to phases. Some measures require it. */
   readonly detectorFile?: string | undefined;
-  /** The length of the aggregation intervals: 5, 10, 15, 20, 30 or 60. Default: 15. */
+  /** The bin length in minutes: 5, 10, 15, 20, 30 or 60. Default: 15. */
   readonly binMinutes?: number | undefined;
 }
 
@@ -30,13 +30,19 @@ export interface MeasureRow {
 
 /** The result of {@link computeMeasures}. */
 export interface MeasureResult {
-  /** The requested measures that the input supports. `onWarning` reports the others. */
+  /**
+   * The requested measures that can be computed from the input. Skipped measures are reported to
+   * `onWarning`.
+   */
   readonly measures: readonly MeasureInfo[];
   /** The rows of all measures. They are computed during iteration, and can be iterated once. */
   readonly rows: AsyncIterable<MeasureRow>;
 }
 
-/** The bin lengths for which a log can be checked for gaps. Each divides an hour. */
+/**
+ * The supported bin lengths. Each divides an hour and is a multiple of the 5-minute period used to
+ * find gaps in a log.
+ */
 export const BIN_MINUTES: readonly number[] = [5, 10, 15, 20, 30, 60];
 export const BIN_MINUTES_DEFAULT = 15;
 export const MEASURE_NAMES: readonly MeasureName[] = MEASURES.map(({ name }) => name);
@@ -44,7 +50,7 @@ const DAY_MS = 86_400_000;
 
 /**
  * Computes automated traffic signal performance measures (ATSPM) from event logs, as
- * `greenwave measures` does. Intervals in which a log has gaps are omitted, with a warning.
+ * `greenwave measures` does. Bins in which a log has gaps are omitted, with a warning.
  *
  * @param files - The paths of the logs, in any order and any format that `readEventLogs` reads.
  * @param options - The measures, the detector file and the bin length.
@@ -71,7 +77,8 @@ export const computeMeasures = async (
       ? []
       : await withReadErrors(detectorFile, () => readDetectors(detectorFile));
   const logs = await surveyLogs(files, options);
-  if (logs.length === 0) throw new OperatorError('there is nothing to measure; name other logs');
+  if (logs.length === 0)
+    throw new OperatorError('the logs contain no events; specify other log files');
   const from = Math.min(...logs.map((log) => log.from));
   const to = Math.max(...logs.map((log) => log.to));
   const input: Given = {
@@ -109,7 +116,7 @@ const selectSupported = (
   for (const reason of new Set(reasons)) {
     if (reason === undefined) continue;
     const names = measures.filter((_, k) => reasons[k] === reason).map(({ name }) => name);
-    onWarning(`left out: ${names.join(', ')}: ${reason}`);
+    onWarning(`skipped ${names.join(', ')}: ${reason}`);
   }
   const missingDetectors = withoutDetectors(input);
   if (missingDetectors !== undefined) onWarning(missingDetectors);
@@ -118,7 +125,7 @@ const selectSupported = (
 
 async function* streamRows(
   logs: readonly SurveyedLog[],
-  options: Omit<CountOptions, 'give'>,
+  options: AggregationSettings,
 ): AsyncGenerator<MeasureRow> {
   const pending: MeasureRow[] = [];
   const count = countEvents({

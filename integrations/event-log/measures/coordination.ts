@@ -1,4 +1,7 @@
-/** Changes of pattern and cycle length, and the cycles and offsets that MAXTIME measured. */
+/**
+ * The coordination measure: pattern and cycle length changes, and the actual cycle lengths and
+ * offsets that MAXTIME controllers log.
+ */
 import {
   ACTUAL_CYCLE_LENGTH,
   ACTUAL_CYCLE_OFFSET,
@@ -12,7 +15,7 @@ const CODES = [PATTERN_CHANGE, CYCLE_LENGTH_CHANGE, ACTUAL_CYCLE_LENGTH, ACTUAL_
 
 export const coordination: Measure = {
   name: 'coordination',
-  title: 'pattern (131), cycle length (132), measured cycle (316) and offset (318)',
+  title: 'pattern (131), cycle length (132), actual cycle length (316) and actual offset (318)',
   columns: ['TimeStamp', 'Raw_TimeStamp', 'DeviceId', 'EventId', 'Parameter'],
   isBinned: true,
   count: ({ device, binMs }, give) => {

@@ -1,32 +1,35 @@
-/** Counts the events of several cabinets for several measures in one pass. */
+/** Computes several measures for several controllers in a single pass over their events. */
 import type { Detector } from '../detectors.ts';
 import { present } from './bins.ts';
 import { GapFinder } from './has-data.ts';
 import type { Cabinet, Count, Measure, Row } from './measure.ts';
 
-export interface CountOptions {
+export interface AggregationSettings {
   readonly measures: readonly Measure[];
   readonly detectors: readonly Detector[];
-  /** When the last event of all logs was. */
+  /** The time of the last event in any log. */
   readonly to: number;
   readonly binMs: number;
-  /** Gets each row as soon as it is final, those of intervals after the last event. */
-  readonly give: (measure: Measure, row: Row) => void;
-  /** Is told how many intervals of a cabinet have gaps, so that their rows are missing. */
+  /** Called for each controller whose log has gaps, with the number of bins that are omitted. */
   readonly tellGaps?: (device: string, gaps: Gaps) => void;
 }
 
+interface CountOptions extends AggregationSettings {
+  /** Called with each final row. Binned rows are final only after the last event. */
+  readonly give: (measure: Measure, row: Row) => void;
+}
+
 export interface Gaps {
-  /** Intervals with events, but not enough. */
+  /** Number of bins that have some events, but too few to be complete. */
   readonly incomplete: number;
   readonly complete: number;
 }
 
-/** A cabinet, and what is counted of it. */
+/** The aggregation state of one controller. */
 interface CabinetCount {
   readonly add: Count['add'];
   readonly ends: ReadonlyMap<Measure, () => void>;
-  /** To be called first. */
+  /** Determines the complete bins. Must be called before the callbacks in `ends`. */
   readonly findGaps: () => Gaps;
 }
 

@@ -1,13 +1,13 @@
 /**
- * Tells what each phase showed when a vehicle passed one of its detectors. Detectors answer late by
- * a known time; what they report is moved back before it is compared with the lamps.
+ * Interleaves vehicle arrivals with the signal changes of their phase. Detectors have a known
+ * latency, which is subtracted from each actuation before it is compared with the signal state.
  */
 import type { Purpose } from '../detectors.ts';
 import { DETECTOR_ON, GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { Cabinet, Count } from './measure.ts';
 
 export interface ArrivalListener {
-  /** A phase turned green, yellow or red. */
+  /** Called when a phase turns green, yellow or red. */
   readonly signal: (phase: number, code: number, at: number) => void;
   readonly arrival: (phase: number, at: number) => void;
 }
@@ -18,7 +18,10 @@ interface Change {
   readonly code: number;
 }
 
-/** Calls the listener in order of the corrected time; of one moment, the lamps come first. */
+/**
+ * Calls the listener in order of latency-corrected time. At equal times, signal changes precede
+ * arrivals.
+ */
 export const detectedArrivals = (
   { detectors }: Cabinet,
   { purpose, latencyMs }: { readonly purpose: Purpose; readonly latencyMs: number },

@@ -1,6 +1,5 @@
 /**
- * Completes the events of a detector, of which some are missing in every log, so that on and off take
- * turns.
+ * Imputes missing detector events, so that on and off events alternate. All real logs miss some.
  */
 import { DETECTOR_OFF, DETECTOR_ON } from '../event-codes.ts';
 
@@ -9,16 +8,19 @@ export interface Edge {
   readonly isOn: boolean;
 }
 
-/** Two vehicles may follow one another so closely that the detector did not report the gap. */
+/**
+ * Two on events within this time are treated as closely following vehicles, with no gap between
+ * them.
+ */
 const GAP_MS_MAX = 2_000;
 
 /**
- * The edges that follow from an event and the one before it, in order of time. Between two of a kind
- * the missing one is half way.
+ * Returns `edge`, preceded by an imputed edge if one is missing after `last`. The imputed edge is
+ * normally halfway between the two edges of the same kind.
  */
 export const edgesOf = (edge: Edge, last: Edge | undefined): readonly Edge[] => {
   const { at, isOn } = edge;
-  // The later steps need to know that it was on.
+  // If the first event is an off event, impute an on event so that occupancy counts stay balanced.
   if (!last) return isOn ? [edge] : [{ at: at - 1, isOn: true }, edge];
   if (last.isOn !== isOn) return [edge];
   const isShort = isOn && at - last.at <= GAP_MS_MAX;

@@ -1,8 +1,8 @@
 /**
- * Finds intervals in which a detector counted otherwise than it usually does at that time of that
- * day: it may be broken. A count is compared with the median of the week before, corrected by what is
- * usual for the time of day and for the day of the week. The settings are the defaults of Oregon's
- * packages.
+ * The detector health measure: finds bins in which a detector's count is anomalous, which may
+ * indicate a faulty detector. Each count is compared with the median of the preceding week,
+ * adjusted for time-of-day and day-of-week seasonality. The parameters are the defaults of Oregon
+ * DOT's packages.
  */
 import { DETECTOR_ON } from '../event-codes.ts';
 import { Bins, present } from './bins.ts';
@@ -11,11 +11,11 @@ import { median, SlidingMedian } from './median.ts';
 
 const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
-/** Of the week before, so much must have been counted. */
+/** Minimum amount of data that the one-week rolling window must contain. */
 const COUNTED_MS_MIN = 5 * DAY_MS;
-/** Without so many days nobody can say what is usual for a time of day. */
+/** Minimum number of days required to estimate the typical count for a time of day. */
 const DAYS_MIN = 7;
-/** In standard deviations. */
+/** The anomaly threshold, in standard deviations of the residuals. */
 const ANOMALY = 3.5;
 const ALMOST_NOTHING = 1e-8;
 
@@ -31,7 +31,7 @@ interface JudgedCount extends Count {
 
 export const detectorHealth: Measure = {
   name: 'detector_health',
-  title: 'counts of detectors that are unusual for the time and the day',
+  title: 'detector counts that are anomalous for the time of day and day of week',
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total', 'resid', 'prediction', 'anomaly'],
   isBinned: true,
   daysMin: 2 * DAYS_MIN,
@@ -46,7 +46,7 @@ export const detectorHealth: Measure = {
       },
       end: () => {
         for (const Detector of [...detectors].sort((one, other) => one - other)) {
-          // A detector that counts nothing has a count, too.
+          // Include bins without actuations, with a count of zero.
           const counts = completeBins().map((at) => ({ at, total: totals.at(at, Detector).count }));
           const judged = judge(counts, binMs);
           const isAnomaly = anomalyAmong(judged.map(({ resid }) => resid));
@@ -67,7 +67,9 @@ export const detectorHealth: Measure = {
   },
 };
 
-/** Compares each count with what is usual. The first week is only compared with. */
+/**
+ * Computes the prediction and residual of each count. The first week serves only as the baseline.
+ */
 const judge = (counts: readonly Count[], binMs: number): JudgedCount[] => {
   const window = new SlidingMedian();
   const begin = counts[0]?.at ?? 0;

@@ -1,22 +1,23 @@
 /**
- * Walks, pushes of buttons, and how many people that may have been. People push more than once, and
- * not each of them pushes; the estimate follows https://doi.org/10.1177/0361198121994126.
+ * The full pedestrian measure: walk services, push-button actuations and estimated pedestrian
+ * volumes. Some pedestrians press the button repeatedly and others not at all, so volumes are
+ * estimated with the model in https://doi.org/10.1177/0361198121994126.
  */
 import { OVERLAP_WALK, PEDESTRIAN_DETECTOR_ON, WALK } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
-/** Who pushes again within this time is the same person. */
+/** An actuation within this time of the previous actuation is not counted as unique. */
 const SAME_PERSON_MS = 15_000;
 const HOUR_MS = 3_600_000;
-/** The people in an hour in which so many different people pushed. */
+/** Estimates the hourly pedestrian volume from the number of unique actuations in that hour. */
 const pushing = (pushes: number): number => 0.7167 * pushes + 0.0599 * pushes ** 2;
-/** Those who cross in an hour without pushing. */
+/** The model's intercept: pedestrians per hour who cross without pressing the button. */
 const NOT_PUSHING = 1.1063;
 
 export const fullPed: Measure = {
   name: 'full_ped',
-  title: 'walks, pushes of buttons, and an estimate of the people who crossed',
+  title: 'walk services, push-button actuations and estimated pedestrian volumes',
   columns: [
     'TimeStamp',
     'DeviceId',
@@ -42,14 +43,15 @@ export const fullPed: Measure = {
           return;
         }
         count.pushes += 1;
-        // Oregon's package does not count the first push of a log.
+        // As in Oregon DOT's `atspm` package, the first actuation in a log is not counted as
+        // unique.
         if (at - (lastPushes.get(phase) ?? at) > SAME_PERSON_MS) count.people += 1;
         lastPushes.set(phase, at);
       },
       end: () => {
         const binsInHour = HOUR_MS / binMs;
         const places = Array.from({ length: binsInHour }, (_, k) => k * binMs);
-        // Intervals in which nobody crossed have a row, too.
+        // Emit a row even for bins without pedestrian activity.
         for (const bin of completeBins()) {
           for (const phase of [...phases].sort((one, other) => one - other)) {
             const { walks, pushes, people } = counts.at(bin, phase);

@@ -1,6 +1,6 @@
 /**
- * Intervals without a gap in the log. Rows of all measures by interval are left out elsewhere: half
- * a count would look like little traffic.
+ * The `has_data` measure: the bins in which the log has no gaps. Binned measures omit all other
+ * bins, because a partial count would look like low traffic.
  */
 import { STANDARD_CODE_MAX } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -9,7 +9,7 @@ import type { Measure } from './measure.ts';
 
 export const hasData: Measure = {
   name: 'has_data',
-  title: 'intervals without a gap in the log',
+  title: 'bins without gaps in the log',
   columns: ['TimeStamp', 'DeviceId'],
   isBinned: true,
   count: ({ device, completeBins }, give) => ({
@@ -20,14 +20,16 @@ export const hasData: Measure = {
   }),
 };
 
-/** Every so often there must be some events; even a quiet signal has them. */
+/**
+ * Each period of this length must contain `EVENTS_MIN` events. Even a quiet signal logs that many.
+ */
 const PART_MS = 5 * 60_000;
 const EVENTS_MIN = 3;
 
-/** Finds out which intervals have gaps. */
+/** Determines which bins have gaps in the log. */
 export class GapFinder {
   readonly #binMs: number;
-  /** The number of events in each part. */
+  /** The number of events in each period, keyed by the start of the period. */
   readonly #parts = new Map<number, number>();
 
   constructor(binMs: number) {
@@ -40,7 +42,7 @@ export class GapFinder {
     this.#parts.set(part, (this.#parts.get(part) ?? 0) + 1);
   }
 
-  /** The beginning of each interval with events, and whether all its parts have enough. */
+  /** Maps the start of each bin that has events to whether all its periods have enough events. */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();
     for (const [part, events] of this.#parts) {

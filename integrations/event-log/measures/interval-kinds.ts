@@ -1,16 +1,18 @@
 /**
- * The intervals of a timeline that belong to a phase, an overlap or a detector, with the codes that
- * begin and end each.
+ * The timeline intervals of phases, overlaps and detectors, with their start and end event codes.
  */
 
 export interface IntervalKind {
   readonly name: string;
-  /** The parameter of this code tells whose interval it is. */
+  /** The start event code. The event's parameter identifies the phase, overlap or detector. */
   readonly begin: number;
   readonly end: readonly number[];
-  /** These codes end it, too, but show that its own end is missing in the log. */
+  /**
+   * Codes that end the interval but mark it invalid, because they imply that its end event is
+   * missing.
+   */
   readonly cut: readonly number[];
-  /** What was cut is no interval. */
+  /** If true, an interval without its end event is discarded instead of marked invalid. */
   readonly isWholeOnly?: true;
 }
 
@@ -28,7 +30,10 @@ const fault = (name: string, begin: number): IntervalKind => {
   return { name, begin, end: [83], cut: FAULT_CODES };
 };
 
-/** Early and extended greens for transit, which follow one another. */
+/**
+ * A transit signal priority (TSP) adjustment: an early or extended green, which ends at the next
+ * adjustment or at check-out.
+ */
 const adjustment = (begin: number): IntervalKind => {
   return { name: 'TSP Adjustment', begin, end: [113, 114, 115], cut: [] };
 };
@@ -42,7 +47,7 @@ export const INTERVAL_KINDS: readonly IntervalKind[] = [
   pair('FYA', 32, 33),
   pair('Phase Hold', 41, 42),
   pair('Phase Call', 43, 44),
-  // A call is often repeated before its green; the wait counts from the last one.
+  // A call is often repeated before the phase turns green. The wait is measured from the last call.
   { ...pair('Phase Wait', 43, 1), isWholeOnly: true },
   pair('Phase Omit', 46, 47),
   pair('Ped Omit', 48, 49),

@@ -1,7 +1,7 @@
 /**
- * Finds the intervals in the events of one cabinet: greens, calls, preemptions, faults. Names and
- * rules are those of Oregon DOT's `atspm` package with the codes of MAXTIME, so that timelines can be
- * compared.
+ * Finds intervals such as greens, calls, preemptions and faults in the events of one controller.
+ * Names and rules follow Oregon DOT's `atspm` package with MAXTIME codes, so that timelines are
+ * comparable.
  */
 import { PEDESTRIAN_CLEARANCE, PEDESTRIAN_DETECTOR_ON, WALK } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -9,22 +9,24 @@ import { INTERVAL_KINDS, type IntervalKind } from './interval-kinds.ts';
 
 export interface Interval {
   readonly name: string;
-  /** The phase, overlap, detector or value; null if there is none. */
+  /**
+   * The phase, overlap, detector or value that the interval refers to, or null if there is none.
+   */
   readonly value: number | null;
   readonly from: number;
   readonly to: number;
-  /** Whether both ends were logged. */
+  /** True if both the start and the end of the interval were logged. */
   readonly isValid: boolean;
 }
 
-/** Counts as `Count` does, and gives each interval when it ends. */
+/** Consumes events like an `Aggregator`, and emits each interval when it ends. */
 export interface Finder {
   readonly add: (event: LogEvent) => void;
   readonly end?: () => void;
 }
 type FinderOf = (give: (interval: Interval) => void) => Finder;
 
-/** What has no end is shown for a minute. */
+/** The duration given to an event that has no end. */
 const INSTANT_MS = 60_000;
 
 const kindsByCode = new Map<number, IntervalKind[]>();
@@ -34,7 +36,7 @@ for (const kind of INTERVAL_KINDS) {
   }
 }
 
-/** What has a code for its beginning and one for its end. */
+/** Finds intervals that have a start code and an end code. */
 export const findPairs: FinderOf = (give) => {
   const begins = new Map(INTERVAL_KINDS.map((kind) => [kind, new Map<number, number>()]));
   return {
@@ -53,10 +55,13 @@ export const findPairs: FinderOf = (give) => {
   };
 };
 
-/** From the push of a button to the walk, or to its clearance where the walk is missing. */
+/**
+ * Finds pedestrian delays: from a push-button actuation to the start of walk, or to the pedestrian
+ * clearance if the walk event is missing.
+ */
 export const findPedestrianDelays: FinderOf = (give) => {
   const pushes = new Map<number, number>();
-  /** Who pushes during the walk does not wait. */
+  /** Phases that currently show walk. An actuation during walk causes no delay. */
   const walks = new Set<number>();
   return {
     add: ({ at, code, parameter }) => {
@@ -82,7 +87,7 @@ const INSTANTS: Readonly<Record<number, string>> = {
   184: 'Power Restored',
 };
 
-/** Power failure and power restored: their parameter has no meaning. */
+/** The power failure and power restored codes, whose parameter has no meaning. */
 const POWER_CODES: readonly number[] = [182, 184];
 
 const findInstants: FinderOf = (give) => ({
@@ -100,7 +105,7 @@ const SWITCHES: Readonly<Record<number, string>> = {
   202: 'Aux Switch',
 };
 
-/** What is on with parameter 1 and off with 0. */
+/** Finds intervals of switches, which turn on with parameter 1 and off with parameter 0. */
 const findSwitches: FinderOf = (give) => {
   const begins = new Map<number, number>();
   return {
@@ -115,7 +120,7 @@ const findSwitches: FinderOf = (give) => {
   };
 };
 
-/** States of the whole cabinet: each lasts until the next one with the same code. */
+/** Controller-wide states by event code. A state lasts until the next event with the same code. */
 const STATES: Readonly<Record<number, (parameter: number) => readonly string[]>> = {
   150: (parameter) =>
     ({ 2: ['Transition Longway'], 3: ['Transition Shortway'], 4: ['Transition Dwell'] })[
@@ -163,7 +168,7 @@ const findStates: FinderOf = (give) => {
       const { at, code, parameter } = event;
       if (!STATES[code] || (code === TRANSITION && parameter > TRANSITION_STATE_MAX)) return;
       const last = open.get(code);
-      // Of one moment, the lowest counts, which comes first.
+      // Among simultaneous events, keep the first, which has the lowest parameter.
       if (last?.at === at) return;
       if (last) close(last, at);
       open.set(code, event);

@@ -1,6 +1,6 @@
 /**
- * What a performance measure is. Names, columns and meaning are those of Oregon DOT's `atspm`
- * package, so that results can be compared with it and replace it.
+ * Types that define a performance measure. Names, columns and semantics follow Oregon DOT's `atspm`
+ * package, so that the results are comparable with its output and can replace it.
  */
 import type { Detector, Purpose } from '../detectors.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -34,34 +34,34 @@ export interface MeasureInfo {
   readonly columns: readonly string[];
 }
 
-/** The cabinet whose events are counted. */
+/** The controller whose events are aggregated, with the aggregation settings. */
 export interface Cabinet {
   readonly device: string;
   readonly detectors: readonly Detector[];
-  /** When the last event of all logs was. */
+  /** The time of the last event in any log. */
   readonly to: number;
-  /** The length of an interval. */
+  /** The bin length. */
   readonly binMs: number;
-  /** The beginnings of the intervals without gaps, in order. To be called after the last event. */
+  /** Returns the sorted start times of the bins without gaps. Valid only after the last event. */
   readonly completeBins: () => readonly number[];
 }
 
-/** Counts the events of one cabinet. */
+/** Aggregates the events of one controller. */
 export interface Count {
-  /** Events come in order of time, then of code and parameter, and each once. */
+  /** Adds an event. Events must be unique, and sorted by time, code and parameter. */
   readonly add: (event: LogEvent) => void;
-  /** After the last event: gives the rows that were not given yet. */
+  /** Emits the remaining rows. Called after the last event. */
   readonly end: () => void;
 }
 
 export interface Measure extends MeasureInfo {
-  /** It counts only detectors of this purpose. */
+  /** The detector function that the measure requires. Other detectors are ignored. */
   readonly purpose?: Purpose;
-  /** It cannot be computed from logs without this code. */
+  /** An event code that the logs must contain for the measure to be computed. */
   readonly code?: number;
-  /** It has no rows for logs of fewer days. */
+  /** Minimum number of days that the logs must cover for the measure to produce rows. */
   readonly daysMin?: number;
-  /** Rows are of intervals, and left out where the log has gaps. */
+  /** True if rows are aggregated by bin. Bins in which the log has gaps are omitted. */
   readonly isBinned: boolean;
   readonly count: (cabinet: Cabinet, give: (row: Row) => void) => Count;
 }

@@ -1,4 +1,4 @@
-/** Medians of a list, and of the last values of a long one. */
+/** Computes the median of a list, and the median of a sliding window. */
 
 export const median = (values: readonly number[]): number =>
   middleOf([...values].sort((one, other) => one - other));
@@ -9,7 +9,7 @@ const middleOf = (sorted: readonly number[]): number => {
   return (low + high) / 2;
 };
 
-/** Keeps its values in order, so that each step costs little. */
+/** The median of a sliding window. Values are kept sorted, so that updates are cheap. */
 export class SlidingMedian {
   readonly #sorted: number[] = [];
 
@@ -21,7 +21,7 @@ export class SlidingMedian {
     this.#sorted.splice(this.#placeOf(value), 0, value);
   }
 
-  /** The value must have been added. */
+  /** Removes a value, which must have been added before. */
   remove(value: number): void {
     this.#sorted.splice(this.#placeOf(value), 1);
   }
@@ -30,7 +30,7 @@ export class SlidingMedian {
     return middleOf(this.#sorted);
   }
 
-  /** The first place whose value is not smaller. */
+  /** Returns the index of the first value that is not less than `value`. */
   #placeOf(value: number): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {

@@ -1,10 +1,10 @@
 /**
- * Measures for each cycle of a phase how long vehicles stood at the stop line on green, and in the
- * first seconds of red.
+ * Computes the stop line occupancy of each cycle of a phase, during green and during the first five
+ * seconds of red.
  *
- * What a detector showed is known only when its next event comes, because a missing one lies between
- * them. So the past is counted up to the detector that has been silent for longest; what came later
- * waits.
+ * A detector's state is known only when its next event arrives, because a missing event is imputed
+ * between the two. Changes are therefore processed only up to the last event of the least recently
+ * active detector, and later changes are buffered.
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -13,20 +13,22 @@ import { type Edge, edgeIn, edgesOf } from './detector-edges.ts';
 import type { Cabinet, Count } from './measure.ts';
 
 const RED_MS = 5_000;
-/** Stands for the end of these seconds, after green, yellow and red. */
+/** Pseudo event code for the end of the red occupancy window. Sorts after green, yellow and red. */
 const RED_COUNTED = 11;
 
 export interface OccupiedCycle {
   readonly phase: number;
-  /** The end of the first seconds of red. */
+  /** The end of the red occupancy window (the first five seconds of red). */
   readonly at: number;
   readonly greenS: number;
-  /** The shares of green, and of the first seconds of red, in which somebody stood there. */
+  /** The green occupancy ratio. `onRed` is the occupancy ratio of the first five seconds of red. */
   readonly onGreen: number;
   readonly onRed: number;
 }
 
-/** Cycles with a change of the lamps missing or doubled are left out. */
+/**
+ * Emits the occupancy of each cycle. Cycles with a missing or duplicate signal change are omitted.
+ */
 export const occupiedCycles = (
   { detectors, to, binMs }: Cabinet,
   give: (cycle: OccupiedCycle) => void,
@@ -40,7 +42,7 @@ export const occupiedCycles = (
     const detector = channels.get(channel);
     if (detector) cycles.join(detector);
   }
-  /** Whether the red goes on after the last interval is not known. */
+  /** The end of the last bin. A red occupancy window that extends beyond it is discarded. */
   const end = binOf(to, binMs) + binMs;
   return {
     add: ({ at, code, parameter }: LogEvent) => {
@@ -58,7 +60,7 @@ export const occupiedCycles = (
   };
 };
 
-/** A detector at the stop line. It may serve several phases. */
+/** A stop line presence detector, which may serve several phases. */
 class Channel {
   last: Edge | undefined;
   readonly phases: PhaseCycles[] = [];
@@ -71,26 +73,26 @@ class Channel {
   }
 }
 
-/** A change of the lamps, or of the number of detectors that are on. */
+/** A change of the signal state, or of the number of occupied detectors. */
 interface Change {
   readonly at: number;
-  /** 0 if it is of a detector. */
+  /** The event code of the new signal state, or 0 for a detector change. */
   readonly lamps: number;
   readonly occupied: number;
 }
 
-/** Of one moment, the lamps come first. */
+/** Orders changes by time. At equal times, signal changes precede detector changes. */
 const byTime = (one: Change, other: Change): number =>
   one.at - other.at || Math.abs(one.occupied) - Math.abs(other.occupied) || one.lamps - other.lamps;
 
-/** Divides what happened at the stop line of a phase into its cycles. */
+/** Divides the signal and detector changes of one phase into cycles. */
 class PhaseCycles {
   readonly #phase: number;
   readonly #give: (cycle: OccupiedCycle) => void;
   readonly #channels: Channel[] = [];
   #waiting: Change[] = [];
   #last = 0;
-  /** The number of detectors that are on; unknown before the first event of any. */
+  /** The number of occupied detectors. Undefined until the first detector event. */
   #occupied: number | undefined;
   #cycle: Cycle | undefined;
 
@@ -113,7 +115,7 @@ class PhaseCycles {
   }
 
   countUntilSettled(now: number): void {
-    // A detector without events may still begin with one that is a millisecond earlier.
+    // A detector without events so far may still get an imputed on event one millisecond ago.
     const settled = this.#channels.map(({ last }) => last?.at ?? now - 1);
     this.#countUntil(Math.min(now - 1, ...settled));
   }
@@ -149,7 +151,7 @@ class PhaseCycles {
   }
 }
 
-/** From one green to the next. */
+/** Accumulates the occupancy of one cycle, from one start of green to the next. */
 class Cycle {
   #shown = GREEN;
   #yellows = 0;
@@ -170,7 +172,9 @@ class Cycle {
     if (lamps === RED_COUNTED) this.#ends.push(at);
   }
 
-  /** Undefined if the log lacks a part of the cycle. */
+  /**
+   * Returns the occupancy of the cycle, or undefined if a signal change is missing or duplicated.
+   */
   result(): Omit<OccupiedCycle, 'phase'> | undefined {
     const [at, ...others] = this.#ends;
     if (this.#yellows !== 1 || at === undefined || others.length > 0) return undefined;

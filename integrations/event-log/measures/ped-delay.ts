@@ -1,4 +1,4 @@
-/** How long people waited from the push of a button to their walk. */
+/** The pedestrian delay measure: the time from a push-button actuation to the start of walk. */
 import { Bins } from './bins.ts';
 import { findPedestrianDelays } from './intervals.ts';
 import type { Measure } from './measure.ts';
@@ -6,7 +6,7 @@ import { DURATION_MS_MIN } from './timeline.ts';
 
 export const pedDelay: Measure = {
   name: 'ped_delay',
-  title: 'mean seconds from the push of a button to the walk',
+  title: 'mean pedestrian delay from button press to walk, in seconds',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPedDelay', 'Samples'],
   isBinned: true,
   count: ({ device: DeviceId, binMs }, give) => {

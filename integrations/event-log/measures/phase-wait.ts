@@ -1,7 +1,7 @@
 /**
- * How long phases waited for their green after the last call, and how often that was so long that
- * they must have been skipped. Waits during a preemption and shortly after it say nothing of the
- * signal's timing and do not count.
+ * The phase wait measure: the time from a phase's last call to its green, and the number of waits
+ * so long that the phase must have been skipped. Waits during or shortly after a preemption are
+ * excluded, because they do not reflect the signal timing.
  */
 import { CYCLE_LENGTH_CHANGE, PREEMPT_CALL, PREEMPT_END } from '../event-codes.ts';
 import { Bins } from './bins.ts';
@@ -9,15 +9,15 @@ import { findPairs, type Interval } from './intervals.ts';
 import type { Measure } from './measure.ts';
 import { DURATION_MS_MIN } from './timeline.ts';
 
-/** The time that coordination takes to recover from a preemption. */
+/** The time that coordination needs to recover after a preemption. */
 const RECOVERY_MS = 120_000;
-/** Signals that run free have no cycle. */
+/** The cycle length assumed for a signal in free operation, which has no fixed cycle. */
 const FREE_CYCLE_S = 140;
 const SKIPPED_CYCLES = 1.5;
 
 export const phaseWait: Measure = {
   name: 'phase_wait',
-  title: 'mean seconds from the last call to green, and waits of more than 1.5 cycles',
+  title: 'mean wait from the last call to green in seconds, and skips (waits over 1.5 cycles)',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPhaseWait', 'TotalSkips'],
   isBinned: true,
   count: ({ device: DeviceId, binMs }, give) => {
@@ -25,7 +25,7 @@ export const phaseWait: Measure = {
     const cycles: { readonly at: number; readonly lengthS: number }[] = [];
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
-    /** Whether a preemption counts is known when it ends. */
+    /** Waits that cannot be classified until all active preemptions have ended. */
     let undecided: Interval[] = [];
 
     const cycleAt = (time: number): number => {

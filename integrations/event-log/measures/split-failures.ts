@@ -1,18 +1,19 @@
 /**
- * Cycles in which not all who waited got through: vehicles stood at the stop line nearly all the green,
- * and still did in the first seconds of red. All detectors of a phase at the line count as one.
+ * The split failures measure: cycles in which the green did not clear the queue. A split failure is
+ * a high stop line occupancy during both the green and the first five seconds of red. All presence
+ * detectors of a phase are combined into one.
  */
 import { DETECTOR_OFF } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 import { occupiedCycles } from './occupied-cycles.ts';
 
-/** From this share on, a green or red counts as occupied all the time. */
+/** A cycle is a split failure if both its green and red occupancy ratios reach this threshold. */
 const OCCUPIED = 0.8;
 
 export const splitFailures: Measure = {
   name: 'split_failures',
-  title: 'cycles in which not all who waited got through',
+  title: 'cycles in which the green did not clear the queue',
   columns: [
     'TimeStamp',
     'DeviceId',
@@ -48,7 +49,7 @@ export const splitFailures: Measure = {
         add(event);
       },
       end: () => {
-        // Some cabinets only log vehicles that come. How long they stood there is not known then.
+        // Some controllers log only detector-on events, from which occupancy cannot be computed.
         if (!hasOffs) return;
         end();
         for (const [TimeStamp, Phase, { cycles, s, green, red, failures }] of sums) {

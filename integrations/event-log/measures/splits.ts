@@ -1,11 +1,14 @@
-/** How long splits were, as MAXTIME controllers log them: a code for each phase, and the cycle. */
+/**
+ * The splits measure: the actual splits that MAXTIME controllers log, with one event code for each
+ * phase and one for the cycle length.
+ */
 import { SPLIT_FIRST, SPLIT_LAST } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
 export const splits: Measure = {
   name: 'splits',
-  title: 'mean splits in seconds (MAXTIME; 301 is phase 1, 316 the cycle)',
+  title: 'mean splits in seconds (MAXTIME; code 301 is phase 1, 316 is the cycle length)',
   columns: ['TimeStamp', 'DeviceId', 'EventId', 'Services', 'Average_Split'],
   isBinned: true,
   count: ({ device, binMs }, give) => {

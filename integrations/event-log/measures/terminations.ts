@@ -1,4 +1,4 @@
-/** Why greens ended: no more vehicles came, the maximum was reached, or the cycle went on. */
+/** The phase termination measure: the number of gap-outs, max-outs and force-offs per phase. */
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
@@ -11,7 +11,7 @@ const REASONS: Readonly<Record<number, string>> = {
 
 export const terminations: Measure = {
   name: 'terminations',
-  title: 'why greens ended',
+  title: 'phase terminations by gap-out, max-out and force-off',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'PerformanceMeasure', 'Total'],
   isBinned: true,
   count: ({ device, binMs }, give) => {

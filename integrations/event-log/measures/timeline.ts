@@ -1,13 +1,13 @@
-/** When each interval began and ended: what happened, for those who look for a fault. */
+/** The timeline measure: the start and end of each interval, for troubleshooting. */
 import { findIntervals } from './intervals.ts';
 import type { Measure } from './measure.ts';
 
-/** Detectors flicker, and so do the calls that they make. */
+/** Shorter intervals are discarded, because detectors chatter and place spurious calls. */
 export const DURATION_MS_MIN = 200;
 
 export const timeline: Measure = {
   name: 'timeline',
-  title: 'when greens, calls, preemptions, faults and others began and ended',
+  title: 'start and end times of greens, calls, preemptions, faults and other intervals',
   columns: ['DeviceId', 'StartTime', 'EndTime', 'Duration', 'IsValid', 'EventClass', 'EventValue'],
   isBinned: false,
   count: ({ device }, give) => {

@@ -1,18 +1,18 @@
 /**
- * Vehicles that passed the stop line around the beginning of red, by half seconds. Cycles of which a
- * change of the lamps is missing or doubled do not count.
+ * The yellow and red actuations measure: vehicles that cross the stop line near the start of red,
+ * in half-second steps. Cycles with a missing or duplicate signal change are excluded.
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import { Bins, present } from './bins.ts';
 import { detectedArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
-/** Vehicles are detected a moment after they have passed the line. */
+/** The delay between a vehicle crossing the stop line and its detection. */
 const LATENCY_MS = 1_500;
-/** Who passed earlier passed on green, and is of no interest here. */
+/** Actuations earlier than this offset from the start of red occurred on green and are ignored. */
 const OFFSET_S_MIN = -8;
 
-/** From one green of a phase to the next. */
+/** The signal changes and actuations of a phase, from one start of green to the next. */
 interface Cycle {
   readonly greens: number[];
   readonly yellows: number[];
@@ -23,7 +23,7 @@ const newCycle = (): Cycle => ({ greens: [], yellows: [], reds: [], arrivals: []
 
 export const yellowRed: Measure = {
   name: 'yellow_red',
-  title: 'vehicles over the stop line, by seconds after the beginning of red',
+  title: 'stop line actuations by offset from the start of red, in seconds',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Signal_State', 'Red_Offset', 'Count'],
   purpose: 'Yellow_Red',
   isBinned: true,
@@ -31,7 +31,9 @@ export const yellowRed: Measure = {
     const { device: DeviceId, binMs } = cabinet;
     const cycles = new Map<number, Cycle>();
     const cycleOf = (phase: number) => present(cycles, phase, newCycle);
-    /** By phase; within it by state and offset. */
+    /**
+     * Actuation counts by bin and phase, and then by signal state and offset from the start of red.
+     */
     const counts = new Bins(
       binMs,
       () => new Map<string, { state: number; s: number; n: number }>(),
@@ -76,6 +78,8 @@ export const yellowRed: Measure = {
   },
 };
 
-/** The nearest half second; halves of it away from zero. */
+/**
+ * Converts milliseconds to seconds, rounded to the nearest half second with ties away from zero.
+ */
 const halfSeconds = (ms: number): number =>
   (Math.sign(ms) * Math.round((Math.abs(ms) * 2) / 1000)) / 2 + 0;

@@ -1,4 +1,6 @@
-/** Who waits for a green: vehicles that sensors see, and people at push buttons. */
+/**
+ * Derives call events: phase calls from detected vehicles, and pedestrian calls from push buttons.
+ */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import {
   PEDESTRIAN_CALL,
@@ -52,7 +54,7 @@ export const callEvents = ({ intersection, numbers }: Recorded): EventTeller => 
             at,
           );
         case 'arrivals.expected': {
-          // Whoever can go by a green that is lit calls for no other.
+          // A vehicle that can use a signal group that is already green places no call.
           const waiting = fact.lanes.flatMap((lane) =>
             lane.vehicles.flatMap(({ groups }) =>
               groups.some((group) => isGreen(lamps[group])) ? [] : groups,

@@ -1,10 +1,11 @@
 /**
- * Turns what happens in a node into events of the cabinet's log: why greens ended, who called, which
- * plan is followed, what detectors saw. It is pure, and gets the facts of the node's bus; a saved
- * journal has most of them too.
+ * Converts a node's local events into event log entries: phase terminations, calls, plan changes
+ * and detector events. The conversion has no side effects. Its input comes from the node's event
+ * bus, or from a saved journal, which contains most of the same events.
  *
- * Lamps are told by `lamp-events.ts`, because the lamp driver knows what was lit, with or without a
- * node. A green's reason is known when the next one begins, and is dated back to the end.
+ * `lamp-events.ts` produces the signal changes, because the lamp driver knows the lamp states even
+ * when no node is running. The termination reason of a green is known only when the next green
+ * starts, and is backdated to the end of the green.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -18,23 +19,26 @@ import { greenEndEvents } from './green-end-events.ts';
 import { planEvents } from './plan-events.ts';
 import { preemptionEvents } from './preemption-events.ts';
 
-/** The intersection whose log it is. */
+/** The intersection being recorded, with the numbers that identify its parts in the log. */
 export interface Recorded {
   readonly intersection: Intersection;
   readonly numbers: IntersectionNumbers;
-  /** The number of a plan by its name in the replicated log. */
+  /** Returns the pattern number for a plan id from the replicated log. */
   readonly planNumber: (id: string) => number;
 }
 
-/** Tells the events of one kind. */
+/** Produces one category of log events. */
 export interface EventTeller {
-  /** A fact of the node, at this time. Events may be earlier than it. */
+  /** Handles a local event that occurred at `at`. The returned log events may be backdated. */
   readonly see: (fact: Fact, at: number) => CabinetEvent[];
-  /** What is over by now although no fact says so. */
+  /** Returns the time-triggered log events that are due at `now`. */
   readonly passed?: (now: number) => CabinetEvent[];
 }
 
-/** `node`: whose facts they are. At a shared intersection each node tells of its own groups. */
+/**
+ * Creates the event source for `node`. At a shared intersection, each node logs only its own signal
+ * groups.
+ */
 export const controllerEvents = (node: string, all: Recorded): Required<EventTeller> => {
   const recorded = isShared(all.intersection) ? ownPart(node, all) : all;
   const tellers: readonly EventTeller[] = [
@@ -68,10 +72,10 @@ const ownPart = (node: string, { intersection, numbers, planNumber }: Recorded):
   };
 };
 
-/** The numbers of our alarms. */
+/** The event parameters of Greenwave's alarms. */
 const ALARMS = { lampDriver: 1, leader: 2 } as const;
 
-/** What the node cannot reach: its lamp driver, or a leader of its cluster. */
+/** Logs alarm events when the node loses or regains its lamp driver or the cluster leader. */
 const alarmEvents = (): EventTeller => {
   const standing = new Set<number>();
   const set = (parameter: number, isOn: boolean, at: number): CabinetEvent[] => {

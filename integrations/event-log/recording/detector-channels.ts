@@ -1,11 +1,14 @@
-/** Which detector channel each loop has: that of its lane in the district file, or else a free one. */
+/**
+ * Assigns a detector channel to each loop: its lane's channel in the district file, or else a free
+ * channel.
+ */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import { type IntersectionNumbers, NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 
 export interface DetectorChannels {
-  /** Gives channels to the loops of a step that have none. */
+  /** Assigns a channel to each loop in the readings that does not have one yet. */
   readonly learn: (readings: readonly Reading[]) => void;
-  /** Undefined where there are more loops than channels. */
+  /** Returns the channel of a loop, or undefined if there are more loops than channels. */
   readonly of: (loop: string) => number | undefined;
 }
 
@@ -29,7 +32,7 @@ export const detectorChannels = ({
         const own = (reading.place === 'stopLine' ? stopLines : advances).get(
           reading.lanes[0] ?? '',
         );
-        // A lane may have more loops than the file has numbers for.
+        // A lane may have more loops than the district file has channels for it.
         const channel = own === undefined || taken.has(own) ? freeChannel() : own;
         if (channel > NUMBER_MAX) continue;
         taken.add(channel);

@@ -1,6 +1,6 @@
 /**
- * What detectors saw. Only edges that a sensor has reported become events: a count or an occupancy
- * does not say when a vehicle came.
+ * Derives detector events. Only the on and off edges that a sensor reports are logged, because
+ * counts and occupancies do not show when a vehicle arrived.
  */
 import type {
   DetectorEdge,
@@ -26,7 +26,7 @@ const FAULTS: Readonly<Record<SensorFault, number>> = {
 
 export const detectorEvents = ({ intersection, numbers }: Recorded): EventTeller => {
   const channels = detectorChannels(numbers);
-  // Every node of a shared intersection gets all readings.
+  // Every node of a shared intersection receives all readings, so keep only this node's loops.
   const isOwn = (reading: Reading) =>
     reading.kind === 'loop' && intersection.groups.some(({ id }) => id === reading.groups[0]);
   const event = (loop: string, code: number, at: number) => {
@@ -34,7 +34,10 @@ export const detectorEvents = ({ intersection, numbers }: Recorded): EventTeller
     return parameter === undefined ? [] : [{ at, code, parameter }];
   };
   const occupied = new Set<string>();
-  /** A loop is on or off, however many vehicles stand on it. */
+  /**
+   * Tracks loop occupancy, and returns true if the edge changes it. A loop is either on or off,
+   * regardless of the number of vehicles on it.
+   */
   const isChange = ({ loop, isOn }: DetectorEdge): boolean => {
     if (!isOn) return occupied.delete(loop);
     const isNew = !occupied.has(loop);

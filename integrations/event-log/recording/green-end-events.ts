@@ -1,4 +1,4 @@
-/** Why greens ended: nobody came any more, the maximum was reached, or they were forced off. */
+/** Derives phase termination events: gap-out, max-out and force-off. */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
@@ -12,7 +12,7 @@ export const greenEndEvents = ({ intersection, numbers }: Recorded): EventTeller
     const phase = numbers.groups.get(id);
     return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];
   });
-  // A right of way has a fixed end.
+  // At a shared intersection, a right of way has a fixed end, so every termination is a force-off.
   const isForced = isShared(intersection);
   let before: Lamps = {};
   let ended: { readonly at: number; readonly parameter: number }[] = [];
@@ -25,7 +25,8 @@ export const greenEndEvents = ({ intersection, numbers }: Recorded): EventTeller
         before = lamps;
         if (!isForced) return [];
       } else if (fact.type !== 'phases.changed') {
-        // Without a driver or a sequence the lamps ended the green by themselves.
+        // If the driver is lost or refuses a command, the node did not end the green: log no
+        // reason.
         if (fact.type === 'lamps.lost' || fact.type === 'lamps.refused') ended = [];
         return [];
       }

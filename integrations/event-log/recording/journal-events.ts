@@ -1,6 +1,6 @@
 /**
- * Turns a journal into the event logs of a district's intersections. A journal has no sensor readings,
- * so there are no events of detectors, and no calls of vehicles.
+ * Converts a journal into the event logs of a district's intersections. A journal has no sensor
+ * readings, so the logs contain no detector events or vehicle calls.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import { type DistrictNumbers, planNumberIn } from '../../../protocol/district/numbers.ts';
@@ -15,14 +15,14 @@ import { type LampEvents, lampEvents } from './lamp-events.ts';
 interface Cabinet {
   readonly device: string;
   readonly lamps: LampEvents;
-  /** By node. */
+  /** The event source of each node, keyed by node id. */
   readonly controllers: ReadonlyMap<string, Required<EventTeller>>;
 }
 
 export interface JournalEvents {
-  /** The events that a line brings; some are earlier than it. */
+  /** Returns the log events for a journal line. Some events may be backdated. */
   readonly read: (line: JournalLine) => LogEvent[];
-  /** A fact that a journal leaves out. */
+  /** Returns the log events for a local event that journals omit, such as a sensor reading. */
   readonly see: (node: string, fact: Fact, at: number) => LogEvent[];
 }
 

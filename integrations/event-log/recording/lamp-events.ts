@@ -1,9 +1,9 @@
 /**
- * Turns what the lamps of an intersection show into events of its log. It is pure: the lamp driver of
- * a cabinet, a saved journal and a simulated city use it alike.
+ * Converts the lamp states of an intersection into log events. The conversion has no side effects,
+ * so the lamp driver, the journal reader and the simulation all use it.
  *
- * A lamp does not show when its red clearance is over. That comes from the district file, and is told
- * by `passed` as soon as the time has come.
+ * The end of red clearance is not visible in the lamp states. It is computed from the district
+ * file, and `collectDue` returns it once it is due.
  */
 import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
@@ -24,14 +24,14 @@ import {
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 
-/** `unitFlashStatus` of NTCIP 1202. */
+/** Values of NTCIP 1202 `unitFlashStatus`. */
 const FLASHES = 1;
 const DOES_NOT_FLASH = 2;
 
 export interface LampEvents {
-  /** The lamps changed at this time. */
+  /** Returns the log events for a change of the lamp states at time `at`. */
   readonly shown: (at: number, lamps: Lamps) => CabinetEvent[];
-  /** What is over by now without a change of the lamps. */
+  /** Returns the red clearance end events that are due at `now`. */
   readonly passed: (now: number) => CabinetEvent[];
 }
 
@@ -41,7 +41,7 @@ export const lampEvents = (
 ): LampEvents => {
   let before: Lamps = {};
   let flashed: boolean | undefined;
-  /** When the red clearance of each phase is over. */
+  /** The end time of each running red clearance, keyed by phase. */
   const clearances = new Map<number, number>();
 
   const passed = (now: number): CabinetEvent[] =>
@@ -56,12 +56,13 @@ export const lampEvents = (
   const changeOf = (group: Group, to: Lamp, at: number): CabinetEvent[] => {
     const phase = numbers.groups.get(group.id);
     const from = before[group.id];
-    // A log may begin in the middle of a green.
+    // The first lamp state is not logged as a change, because a log may start in the middle of a
+    // green.
     if (phase === undefined || from === undefined || from === to) return [];
     const isWalk = group.kind === 'pedestrian';
     const codes = isWalk ? walkCodes(from, to) : phaseCodes(from, to);
     if (codes.includes(RED)) clearances.set(phase, at + group.redClearanceS * 1000);
-    // Green ends the clearance of a phase that is served again at once.
+    // If a phase is served again immediately, the new green ends its red clearance early.
     const isEarly = codes.includes(GREEN) && clearances.delete(phase);
     const all = isEarly ? [RED_CLEARANCE_END, PHASE_OFF, ...codes] : codes;
     return all.map((code) => ({ at, code, parameter: phase }));

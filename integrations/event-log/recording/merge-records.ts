@@ -1,13 +1,14 @@
 /**
- * Merges what several processes of a cabinet have written into one log, in order of time. Each has
- * written its own events nearly in that order: why a green ended is known some seconds later.
+ * Merges the records of a cabinet's processes into one chronological log. Each process writes its
+ * events only approximately in order, because a phase termination reason is known a few seconds
+ * late.
  */
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { CabinetRecord } from './records.ts';
 
-/** How much later than others an event may be written. In milliseconds. */
+/** Maximum time by which an event may be written out of order. In milliseconds. */
 export const LATE_MS_MAX = 20_000;
-/** How much is merged at once. In milliseconds. */
+/** The time range that is merged in one step. In milliseconds. */
 const SLICE_MS = 5 * 60_000;
 
 type Records = AsyncIterator<CabinetRecord>;
@@ -23,7 +24,7 @@ const headOf = async (records: Records): Promise<Head[]> => {
   return done ? [] : [{ records, next, fromMs: Math.min(...next.events.map(({ at }) => at)) }];
 };
 
-/** Yields events in order of time, some minutes at once. */
+/** Yields the events in chronological order, in batches of a few minutes. */
 export async function* mergeRecords(
   writers: readonly AsyncIterable<CabinetRecord>[],
 ): AsyncGenerator<CabinetEvent[]> {

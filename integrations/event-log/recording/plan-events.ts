@@ -1,4 +1,4 @@
-/** Which plan the intersection follows, with its cycle, offset and splits. */
+/** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { litBy } from '../../../protocol/district/queries.ts';
 import {
@@ -12,16 +12,16 @@ import {
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { EventTeller, Recorded } from './controller-events.ts';
 
-/** The pattern of NTCIP 1202 for an intersection that follows no plan. */
+/** The NTCIP 1202 pattern number for free operation, used when no plan is active. */
 const FREE = 254;
-/** Parameters are bytes in many logs. */
+/** Many log formats store a parameter in one byte. */
 const PARAMETER_MAX = 255;
 const SPLITS_MAX = 32;
 
 export const planEvents = ({ intersection, numbers, planNumber }: Recorded): EventTeller => {
   let adopted: Plan | undefined;
   let followed: string | null | undefined;
-  /** The last parameter of each code, because only changes are told. */
+  /** The last parameter of each event code. Only changes are logged. */
   const last = new Map([[MORE_CYCLE_LENGTH, 0]]);
 
   const parametersOf = (plan: Plan | undefined): [code: number, parameter: number][] => {
@@ -39,7 +39,7 @@ export const planEvents = ({ intersection, numbers, planNumber }: Recorded): Eve
       [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
       [MORE_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
       [OFFSET_CHANGE, planned.offsetS],
-      // Of a crossing and the vehicles beside it, which share a number, the vehicles count.
+      // If a pedestrian group and a vehicle group share a phase number, use the vehicle split.
       ...new Map(splits.reverse()),
     ];
   };
@@ -52,7 +52,7 @@ export const planEvents = ({ intersection, numbers, planNumber }: Recorded): Eve
       }
       if (fact.type !== 'phases.changed') return [];
       const id = fact.plan ?? null;
-      // A call interrupts a plan, and does not end it.
+      // A preemption interrupts the plan but does not end it.
       if (id === followed || fact.mode === 'preempted') return [];
       followed = id;
       const pattern = id === null ? FREE : planNumber(id);

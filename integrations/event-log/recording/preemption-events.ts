@@ -1,4 +1,7 @@
-/** Emergency vehicles, railways and buses: who calls, and when the signal serves the call. */
+/**
+ * Derives preemption events (emergency vehicles, railways) and transit priority events: the calls,
+ * and when the signal serves them.
+ */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
@@ -14,8 +17,9 @@ import type { CabinetEvent } from './cabinet-event.ts';
 import type { EventTeller, Recorded } from './controller-events.ts';
 
 /**
- * A node that catches up learns of old calls together with their ends, so a call from the log is told
- * when it has stood for so long. In milliseconds.
+ * A call from the replicated log is recorded only after it has been active for this long. This
+ * filters out old calls that a node replays, together with their ends, while it catches up. In
+ * milliseconds.
  */
 const STANDING_MS_MIN = 500;
 
@@ -24,7 +28,7 @@ interface Call {
   readonly kind: 'preemption' | 'transit';
   readonly fromMs: number;
   readonly untilMs: number;
-  readonly toldMs: number;
+  readonly logAtMs: number;
 }
 
 const CODES = {
@@ -33,19 +37,19 @@ const CODES = {
 } as const;
 
 export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTeller => {
-  /** By id, as the node names them. */
+  /** The active calls, keyed by the node's call id. */
   const calls = new Map<string, Call>();
   const told = new Set<string>();
   const numberOf = (group: string): number => numbers.preemptions.get(group) ?? 0;
   const isKnown = (group: string): boolean => numbers.preemptions.has(group);
 
-  /** Several calls for one group are one to the log. */
+  /** True if no logged call has the same group and kind. Overlapping calls are logged as one. */
   const isAlone = ({ group, kind }: Call): boolean =>
     ![...told].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);
 
   const tell = (now: number): CabinetEvent[] =>
     [...calls].flatMap(([id, call]) => {
-      if (told.has(id) || now < call.toldMs) return [];
+      if (told.has(id) || now < call.logAtMs) return [];
       const isFirst = isAlone(call);
       told.add(id);
       const parameter = numberOf(call.group);
@@ -66,7 +70,7 @@ export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTell
     const { id, group, forS } = command;
     const fromMs = at + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
-    const times = { untilMs: fromMs + forS * 1000, toldMs: fromMs + STANDING_MS_MIN };
+    const times = { untilMs: fromMs + forS * 1000, logAtMs: fromMs + STANDING_MS_MIN };
     calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
     return [];
   };
@@ -75,7 +79,7 @@ export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTell
     const id = `local:${group}`;
     if (!active) return end(id, at);
     if (!isKnown(group)) return [];
-    const times = { fromMs: at, untilMs: Infinity, toldMs: at };
+    const times = { fromMs: at, untilMs: Infinity, logAtMs: at };
     if (!calls.has(id)) calls.set(id, { group, kind: 'preemption', ...times });
     return tell(at);
   };

@@ -1,13 +1,15 @@
 /**
- * The lines in which a cabinet keeps its events: one for the events of a moment, such as
+ * The line format of a cabinet's log files. Each line is a record that holds a batch of events:
  *
  *     17979021234 k3x9a1 57 0:7:2 0:8:2 31:11:2 5f0c1b2a
  *
- * The first number is a time in tenths of a second since 1970; `k3x9a1` names the run of the process
- * that wrote the line, and 57 counts its lines. Each event has the tenths since that time, its code
- * and its parameter. The digest at the end tells a whole line from one that a power cut has left.
+ * The first field is the base time in tenths of a second since 1970. `k3x9a1` identifies the run of
+ * the writing process, and 57 is the record counter within that run. Each event consists of its
+ * offset from the base time in tenths of a second, its code and its parameter. The final checksum
+ * detects lines that a power failure has truncated.
  *
- * Text, because whoever looks for a fault can read it with any tool, and a torn line costs no other.
+ * The format is text so that it can be inspected with any tool, and so that a torn write affects
+ * only one line.
  */
 import { digestOf } from '../../../protocol/digest.ts';
 import { type CabinetEvent, TICK_MS } from './cabinet-event.ts';
@@ -16,14 +18,14 @@ const DIGEST_CHARS = 8;
 const EVENT = /^(\d{1,9}):(\d{1,5}):(\d{1,5})$/;
 
 export interface CabinetRecord {
-  /** The run of the process that wrote it. */
+  /** Identifies the run of the process that wrote the record. */
   readonly run: string;
-  /** Counts from 1 in each run. */
+  /** The sequence number of the record, starting at 1 in each run. */
   readonly counter: number;
   readonly events: readonly CabinetEvent[];
 }
 
-/** A line without its end. The events are in order of time. */
+/** Formats a record as a line without a line break. The events must be in chronological order. */
 export const recordText = ({ run, counter, events }: CabinetRecord): string => {
   const ticks = events.map(({ at }) => Math.round(at / TICK_MS));
   const first = Math.min(...ticks);
@@ -34,7 +36,7 @@ export const recordText = ({ run, counter, events }: CabinetRecord): string => {
   return `${text} ${checksumOf(text)}`;
 };
 
-/** The record of a line, or undefined if a part of it is missing or wrong. */
+/** Parses a line. Returns undefined if the line is truncated or corrupt. */
 export const readRecord = (line: string): CabinetRecord | undefined => {
   const end = line.lastIndexOf(' ');
   const text = line.slice(0, Math.max(0, end));

@@ -1,14 +1,17 @@
 /**
- * The time that a clock at the intersection shows. Logs have that and no offset to UTC, because
- * engineers compare signals by the time of day.
+ * Converts Unix time to local time at the intersection. Logs use local time without a UTC offset,
+ * because engineers compare signals by time of day.
  */
 
-/** Offsets change at full quarters of an hour. In milliseconds. */
+/**
+ * UTC offsets change only on quarter-hour boundaries, so an offset is cached that long. In
+ * milliseconds.
+ */
 const QUARTER_MS = 15 * 60_000;
 
 /**
- * Returns a function from milliseconds since the Unix epoch to what the clock shows, in milliseconds
- * since 1970 there. The time zone is that of the host, if none is given.
+ * Returns a function that converts milliseconds since the Unix epoch to local time, in milliseconds
+ * since 1970 as if it were UTC. The default time zone is the host's.
  */
 export const wallClockIn = (timeZone?: string): ((at: number) => number) => {
   const format = new Intl.DateTimeFormat('en', {

@@ -1,7 +1,7 @@
-/** Writes events as CSV, with the columns of Oregon's and Utah's tools. */
+/** Formats events as CSV, with the columns that the ATSPM tools of Oregon DOT and Utah DOT use. */
 import type { LogEvent } from '../log-event.ts';
 
-/** `2026-05-12 08:00:00.1` */
+/** Formats a timestamp as `2026-05-12 08:00:00.1`. */
 export const timeText = (at: number): string =>
   new Date(at).toISOString().replace('T', ' ').slice(0, 21);
 

@@ -1,9 +1,9 @@
-/** The detectors of an intersection as `greenwave measures --detectors` reads them. */
+/** Formats the detectors of an intersection as a CSV file for `greenwave measures --detectors`. */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 
-/** A line for each phase that vehicles of a lane may use, and each of the lane's loops. */
+/** Returns one CSV row for each combination of a lane's loop and a phase that serves the lane. */
 export const detectorsText = (district: District, { id, groups }: Intersection): string => {
   const numbers = numbersOf(district).intersections.get(id);
   const loops = [

@@ -1,6 +1,6 @@
 /**
- * Writes events in Econolite's format. A file has tenths of a second in 16 bits, and therefore holds
- * an hour, as those of controllers do.
+ * Encodes events in Econolite's format. Time offsets are 16-bit tenths of a second, so each file
+ * holds one hour, like the files of a controller.
  */
 import type { LogEvent } from '../log-event.ts';
 import { timeText } from './csv-text.ts';
@@ -8,14 +8,14 @@ import { timeText } from './csv-text.ts';
 const HOUR_MS = 3_600_000;
 const BYTE_MAX = 255;
 
-/** The hour to whose file an event belongs. */
+/** Returns the start of the hour that contains `at`, which determines the event's file. */
 export const hourOf = (at: number): number => Math.floor(at / HOUR_MS) * HOUR_MS;
 
-/** `12_2026_05_12_0800.dat` */
+/** Returns the file name for a device and hour, such as `12_2026_05_12_0800.dat`. */
 export const econoliteName = (device: string, hour: number): string =>
   `${device}_${timeText(hour).slice(0, 16).replaceAll(/[- ]/g, '_').replace(':', '')}.dat`;
 
-/** The lines at the top of a file, for a cabinet that has these phases. */
+/** Encodes the text header of a file, which lists the phases in use. */
 export const econoliteHeader = (
   device: string,
   hour: number,
@@ -35,7 +35,7 @@ export const econoliteHeader = (
   return Buffer.from(lines.map((line) => `${line}\r\n`).join(''));
 };
 
-/** Events of one hour. What needs more than a byte is left out. */
+/** Encodes the events of one hour. Events whose code or parameter exceeds one byte are omitted. */
 export const econoliteBytes = (events: readonly LogEvent[], hour: number): Buffer =>
   Buffer.from(
     events.flatMap(({ at, code, parameter }) => {

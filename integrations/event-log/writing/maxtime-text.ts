@@ -1,15 +1,15 @@
-/** Writes events as MAXTIME controllers serve them (`/v1/asclog/xml/full`). */
+/** Formats events as the XML that MAXTIME controllers serve at `/v1/asclog/xml/full`. */
 import type { LogEvent } from '../log-event.ts';
 import { timeText } from './csv-text.ts';
 
 export const MAXTIME_BEGIN = '<?xml version="1.0"?>\n<EventResponses><EventResponse>\n';
 export const MAXTIME_END = '</EventResponse></EventResponses>\n';
 
-/** `05-12-2026 08:00:00.1` */
+/** Formats a timestamp as `05-12-2026 08:00:00.1`. */
 const americanTime = (at: number): string =>
   timeText(at).replace(/^(\d{4})-(\d{2}-\d{2})/, (_, year, day) => `${day}-${year}`);
 
-/** `first` is the number of the first event. */
+/** Formats events as `Event` elements with consecutive ids, starting at `firstId`. */
 export const maxtimeText = (events: readonly LogEvent[], first: number): string =>
   events
     .map(
