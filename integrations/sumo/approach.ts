@@ -1,6 +1,6 @@
 /**
- * Finds the lanes that lead to an intersection’s stop lines, and the way upstream from each within
- * the range of sensors: detectors are placed there.
+ * Finds the approach lanes of each intersection and traces each one upstream as far as the sensor
+ * range. Vehicle detectors are placed along these paths.
  */
 
 import { SENSED_M_MAX } from '../../protocol/cabinet/sensor-readings.ts';
@@ -8,12 +8,12 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { insideLengths } from './junction-insides.ts';
 import type { SumoConnection, SumoLane, SumoNetwork } from './sumo-network.ts';
 
-/** A lane on the way to a stop line. */
+/** One lane of the path that leads to a stop line. */
 export interface Stretch {
   readonly lane: SumoLane;
-  /** The distance from its downstream end to the stop line. */
+  /** Distance from the downstream end of this lane to the stop line. */
   readonly endM: number;
-  /** Whether vehicles come to it from several lanes. */
+  /** True if several connections lead into this lane. */
   readonly isJoined: boolean;
 }
 
@@ -21,17 +21,17 @@ export interface Stretch {
 export interface ApproachLane {
   readonly intersection: string;
   readonly id: string;
-  /** The street that it is a lane of. */
+  /** Id of the SUMO edge that contains the lane. */
   readonly street: string;
   readonly groups: readonly string[];
   readonly speedMps: number;
-  /** From the stop line upstream; the first is the lane itself. */
+  /** The path from the stop line upstream. The first segment is the approach lane itself. */
   readonly stretches: readonly Stretch[];
-  /** How far upstream the way is known, at most `SENSED_M_MAX`. */
+  /** Length of the traced upstream path, at most `SENSED_M_MAX`. */
   readonly reachM: number;
 }
 
-/** All lanes but those of pedestrians, in the order of intersections and groups. */
+/** Returns all approach lanes except pedestrian lanes, ordered by intersection and signal group. */
 export const approachLanes = (
   intersections: readonly Intersection[],
   network: SumoNetwork,
@@ -70,8 +70,8 @@ export const approachLanes = (
 };
 
 /**
- * Returns a lane and those that lead to it. The way goes straight on, and ends at another stop line
- * and where several ways merge, of which only one could be sensed.
+ * Returns a function that traces a lane upstream, preferring straight connections. The trace ends
+ * at another stop line, or at a merge where only one of several branches could be monitored.
  */
 const upstreamOf = (network: SumoNetwork): ((lane: SumoLane) => Stretch[]) => {
   const { edges, connections } = network;

@@ -1,6 +1,7 @@
 /**
- * Reads a SUMO configuration (`.sumocfg`) as SUMO does: an option is an element whose value is in
- * `value`, in `v` or its text, and may contain `${VARIABLES}` of the environment and `%20`.
+ * Parses a SUMO configuration (`.sumocfg`) as SUMO does. Each option is an element whose value is
+ * its `value` attribute, its `v` attribute or its text content. Values may contain environment
+ * variables (`${NAME}`) and percent-encoding (`%20`).
  */
 import { SumoError } from './error.ts';
 import type { Environment } from './program.ts';
@@ -8,18 +9,20 @@ import { secondsOf } from './time.ts';
 import { xmlReader } from './xml.ts';
 
 export interface SumoConfig {
-  /** As written: relative to the configuration’s folder. */
+  /** Path of the network file as written in the configuration, relative to its directory. */
   readonly network: string;
   readonly additional: readonly string[];
   readonly routes: readonly string[];
   readonly beginS: number;
-  /** Undefined where the simulation ends with its last vehicle. */
+  /**
+   * End time of the simulation. Undefined if the simulation runs until the last vehicle arrives.
+   */
   readonly endS?: number;
-  /** All options by the name that was used, with their variables replaced. */
+  /** All options, keyed by the name used in the file, with environment variables expanded. */
   readonly values: ReadonlyMap<string, string>;
 }
 
-/** SUMO’s names of each option, the long one first. */
+/** SUMO's synonyms for each option, with the full name first. */
 const NAMES = {
   network: ['net-file', 'net', 'n'],
   additional: ['additional-files', 'additional', 'a'],
@@ -32,14 +35,14 @@ const NAMES = {
   precision: ['precision'],
 } as const;
 
-/** The value of an option, by whichever of its names it was set. */
+/** Returns the value of an option, which may be set under any of its synonyms. */
 export const optionOf = (
   values: SumoConfig['values'],
   option: keyof typeof NAMES,
 ): string | undefined =>
   NAMES[option].map((name) => values.get(name)).find((value) => value !== undefined);
 
-/** Throws `SumoError`, with the line. */
+/** Parses the text of a configuration. Throws `SumoError`, with the line number for XML errors. */
 export const readSumoConfig = (text: string, environment: Environment = {}): SumoConfig => {
   const values = new Map<string, string>();
   const set = (name: string, value: string | undefined) => {
@@ -55,7 +58,8 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
   reader.write(text);
   reader.end();
   const network = optionOf(values, 'network');
-  if (network === undefined) throw new SumoError('it names no network (<net-file value="…"/>)');
+  if (network === undefined)
+    throw new SumoError('the configuration specifies no network (<net-file value="…"/>)');
   const end = optionOf(values, 'end');
   const endS = end === undefined ? -1 : timeOf('end', end);
   return {
@@ -68,28 +72,28 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
   };
 };
 
-/** Names are parted by commas alone, because they may contain spaces. */
+/** Splits a list of file names at commas only, because file names may contain spaces. */
 export const namesIn = (list = ''): string[] =>
   list
     .split(',')
     .map((name) => name.trim())
     .filter(Boolean);
 
-/** Whether a value switches an option on. */
+/** True if SUMO parses this option value as boolean true. */
 export const isOn = (value = ''): boolean => /^(true|1|t|yes|on|x)$/i.test(value);
 
-/** SUMO reads file names as in URLs: `my%20town.net.xml`. */
+/** Decodes percent-encoding, which SUMO accepts in file names: `my%20town.net.xml`. */
 const decoded = (value: string): string =>
   value.replace(/(%[0-9a-f]{2})+/gi, (bytes) =>
     Buffer.from(bytes.replaceAll('%', ''), 'hex').toString('utf8'),
   );
 
-/** A variable that is not set is replaced by nothing. */
+/** Expands environment variables. An unset variable expands to the empty string. */
 const withVariables = (value: string, environment: Environment): string =>
   value.replaceAll(/\$\{(.+?)\}/g, (_, name: string) => environment[name] ?? '');
 
 const timeOf = (name: string, text: string): number => {
   const seconds = secondsOf(text);
   if (Number.isFinite(seconds)) return seconds;
-  throw new SumoError(`its ${name} is “${text}”, which is no time`);
+  throw new SumoError(`option ${name} is “${text}”, which is not a valid time`);
 };

@@ -1,10 +1,10 @@
 /**
- * Places the detectors of a scenario and writes the additional file that creates them. Every
- * scenario gets the same kinds of detectors, whatever it has itself, because results can only be
- * compared when all controls see the same. Detectors in SUMO do not influence traffic.
+ * Places the vehicle detectors of a scenario and generates the additional file that defines them.
+ * Every scenario gets the same kinds of detectors, regardless of its own, because results are only
+ * comparable if all control modes have the same input. Detectors in SUMO do not influence traffic.
  *
- * Rejected: subscribing to all vehicles around a junction, which measures as the crow flies and
- * includes other streets.
+ * Rejected alternative: a context subscription to all vehicles around a junction. It uses
+ * straight-line distance and so includes unrelated edges.
  */
 import type { ApproachLane, Stretch } from './approach.ts';
 
@@ -12,26 +12,28 @@ export interface LoopSite {
   readonly id: string;
   readonly intersection: string;
   readonly place: 'stopLine' | 'advance';
-  /** The lane in which it lies, and its position from that lane’s start. */
+  /** Id of the lane that contains the loop. `positionM` is measured from the start of this lane. */
   readonly lane: string;
   readonly positionM: number;
-  /** How far it reaches from there; nothing if it only notices who is at its position. */
+  /** Length of the detection zone, starting at `positionM`. Undefined for a point detector. */
   readonly lengthM?: number;
   readonly distanceM: number;
-  /** The lanes at the stop line that its vehicles come to, and their groups. */
+  /** The approach lanes that vehicles reach from this loop. `groups` lists their signal groups. */
   readonly lanes: string[];
   readonly groups: string[];
 }
 
 /**
- * A stretch of one lane that is watched as a whole. SUMO 1.15 fails with a detector across several
+ * A lane area detector (E2) on a single lane. SUMO 1.15 fails on a detector that spans several
  * lanes.
  */
 export interface AreaSite {
   readonly id: string;
   readonly intersection: string;
   readonly lane: string;
-  /** Where it ends before the stop line, and how long it is. */
+  /**
+   * Length of the detector. `nearM` and `farM` are the distances of its ends from the stop line.
+   */
   readonly lengthM: number;
   readonly nearM: number;
   readonly farM: number;
@@ -39,33 +41,40 @@ export interface AreaSite {
   readonly groups: string[];
 }
 
-/** The loop lies under the first waiting vehicle. */
+/** Setback of the stop-line loop, which puts the loop under the first queued vehicle. */
 const STOP_LINE_M = 2;
-/** Bicycles are short, and stand where they like: their lanes have a zone, and not a loop. */
+/**
+ * Length of the zone that replaces the loop on bicycle lanes. Bicycles are short and stop at
+ * varying positions.
+ */
 const BICYCLE_ZONE_M = 10;
 /**
- * Travel time from the advance loop to the stop line: a vehicle that passes the loop when amber
- * begins can still stop (the indecision zone begins 5.5 s ahead; Signal Timing Manual, 2nd ed., ch.
- * 4).
+ * Travel time from the advance loop to the stop line. A vehicle that passes the loop at the start
+ * of amber can still stop: the indecision zone begins 5.5 s upstream (Signal Timing Manual, 2nd
+ * ed., ch. 4).
  */
 const ADVANCE_S = 5;
-/** A loop lies downstream of a place where vehicles join if that leaves this travel time. */
+/**
+ * An advance loop is placed downstream of a merge if the merge is more than this travel time from
+ * the stop line.
+ */
 const JOINED_S = 2;
 /**
- * Vehicles that begin their trip on a lane appear within its first metres, and may change lanes at
- * once: they would pass no loop there, or two.
+ * Length of the insertion zone at the start of a lane. Departing vehicles appear there and may
+ * change lanes at once, so they could miss a loop in this zone or trigger two.
  */
 const TRIP_START_M = 14;
 /**
- * SUMO 1.15 fails with a detector nearer to the end of a lane; waiting vehicles stand farther back.
+ * Minimum gap between a lane area detector and the lane end; SUMO 1.15 fails with a smaller gap.
+ * Queued vehicles stop further upstream.
  */
 const AREA_END_M = 0.5;
-/** No detector lies nearer to a lane’s start. */
+/** Minimum distance of a detector from the start of its lane. */
 const START_M = 0.1;
 
 /**
- * One loop at each stop line and one upstream of it, side by side for the lanes of a street. Lanes
- * that begin in one lane share its upstream loop.
+ * Places a stop-line loop and an advance loop for each approach lane. The advance loops of one edge
+ * are aligned. Lanes that branch from the same upstream lane share its advance loop.
  */
 export const loopSites = (lanes: readonly ApproachLane[]): LoopSite[] => {
   const sites = new Map<string, LoopSite>();
@@ -108,8 +117,8 @@ export const loopSites = (lanes: readonly ApproachLane[]): LoopSite[] => {
 };
 
 /**
- * How far upstream the advance loop of a lane may lie, so that all its vehicles pass it: not before
- * a place where others join, if that is far enough away, nor where trips begin.
+ * Returns the largest setback at which all vehicles of a lane still pass its advance loop:
+ * downstream of the insertion zone, and of any merge that is far enough from the stop line.
  */
 const advanceM = ({ speedMps, stretches }: ApproachLane): number => {
   const startOf = ({ endM, lane }: Stretch) => endM + lane.lengthM;
@@ -120,7 +129,10 @@ const advanceM = ({ speedMps, stretches }: ApproachLane): number => {
   return Math.min(ADVANCE_S * speedMps, startOf(last) - (isLong ? TRIP_START_M : START_M));
 };
 
-/** The stretches of each way upstream. A stretch that leads to several lanes is listed once. */
+/**
+ * Places a lane area detector on each approach segment. Approach lanes that share a segment share
+ * its detector.
+ */
 export const areaSites = (lanes: readonly ApproachLane[]): AreaSite[] => {
   const sites = new Map<string, AreaSite>();
   for (const { intersection, id: lane, groups, stretches, reachM } of lanes) {
@@ -148,10 +160,12 @@ const join = (
   site.groups.push(...groups.filter((group) => !site.groups.includes(group)));
 };
 
-/** Longer than any run, so that these detectors write nothing. */
+/**
+ * Detector output attributes. The period is longer than any run, so the detectors write no output.
+ */
 const OUTPUT = 'period="1000000" file="NUL"';
 
-/** The text of the additional file with these detectors. */
+/** Formats the additional file that defines these detectors. */
 export const detectorsFile = (loops: readonly LoopSite[], areas: readonly AreaSite[]): string => {
   const lines = [
     ...loops.map(

@@ -1,6 +1,8 @@
-/** Reads the attributes of an element in a file of SUMO. Errors name the element. */
+/**
+ * Reads the attributes of an XML element in a SUMO file. Error messages include the element name.
+ */
 
-/** An element, and how to report that it is wrong. */
+/** An XML element, with a callback that throws an error for it. */
 export interface Element {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -8,15 +10,15 @@ export interface Element {
 }
 
 export const text = ({ name, attributes, fail }: Element, key: string): string =>
-  attributes[key] ?? fail(`<${name}> lacks ${key}`);
+  attributes[key] ?? fail(`<${name}> is missing the attribute ${key}`);
 
 export const number = (element: Element, key: string): number => {
   const value = text(element, key);
   const result = value.trim() === '' ? Number.NaN : Number(value);
   return Number.isFinite(result)
     ? result
-    : element.fail(`<${element.name}> has ${key}="${value}", which is no number`);
+    : element.fail(`<${element.name}> has ${key}="${value}", which is not a number`);
 };
 
-/** A list parted by blanks. */
+/** Splits a whitespace-separated list. */
 export const words = (list: string): string[] => list.split(/\s+/).filter(Boolean);

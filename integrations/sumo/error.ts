@@ -1,9 +1,11 @@
-/** An error of SUMO or its scenario. The message is ready to print and says what helps. */
+/**
+ * An error from SUMO or in a scenario. The message is meant for the user and includes the remedy.
+ */
 export class SumoError extends Error {
   override readonly name = 'SumoError';
 }
 
-/** The system did not let a file of a scenario be read; `cause` has its error. */
+/** A scenario file could not be read. `cause` holds the file system error. */
 export class UnreadableFileError extends SumoError {
   readonly file: string;
 

@@ -1,24 +1,25 @@
 /**
- * Opens SUMO files of unknown origin. Their length is limited, also after decompression.
- *
- * Like SUMO, it recognises a compressed file by its content and not by its name, and decodes it as
- * its XML declaration says.
+ * Reads untrusted SUMO files, with a size limit that also applies after decompression. Like SUMO,
+ * it detects compression by content rather than by file name, and uses the encoding in the XML
+ * declaration.
  */
 import { stat } from 'node:fs/promises';
 import { streamBytes, streamText, TextFileError } from '../../runtime/files/text-stream.ts';
 import { SumoError } from './error.ts';
 
-/** A configuration names a few files and options. */
+/** Maximum size of a configuration file, which only lists a few files and options. */
 export const CONFIG_BYTES_MAX = 1024 * 1024;
-/** In characters of decompressed text; a large city has some hundred million. */
+/** Maximum decompressed length of a network. A large city has a few hundred million characters. */
 const NETWORK_CHARACTERS_MAX = 4 * 1024 ** 3;
 
-/** Throws `SumoError` when the file is too long, and errors of the file system. */
+/**
+ * Reads a configuration file. Throws `SumoError` if it is too large; file system errors propagate.
+ */
 export const configText = async (file: string): Promise<string> => {
   const { size } = await stat(file);
   if (size > CONFIG_BYTES_MAX) {
     throw new SumoError(
-      `it has ${size} bytes; no configuration is longer than ${CONFIG_BYTES_MAX}`,
+      `the file has ${size} bytes, but a configuration may have at most ${CONFIG_BYTES_MAX}`,
     );
   }
   let text = '';
@@ -27,24 +28,22 @@ export const configText = async (file: string): Promise<string> => {
 };
 
 /**
- * The text of a network in pieces, decompressed if necessary. Throws `SumoError` when it is too
- * long.
+ * Streams the text of a network in chunks, decompressed if necessary. Throws `SumoError` if it
+ * exceeds the length limit.
  */
 export const networkText = (
   file: string,
   charactersMax = NETWORK_CHARACTERS_MAX,
 ): AsyncIterable<string> => pieces(file, charactersMax);
 
-/**
- * Whether one of these ASCII texts may be in a file. This takes a small part of the time that
- * parsing takes.
- */
+/** True if a file may contain one of these ASCII strings. This scan is much faster than parsing. */
 export const hasAnyOf = async (file: string, texts: readonly string[]): Promise<boolean> => {
   const overlap = Math.max(...texts.map(({ length }) => length)) - 1;
   let end = Buffer.alloc(0);
   for await (const bytes of streamBytes(file)) {
     const piece = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    // ASCII has no zero: the file is in UTF-16, or not text at all.
+    // A zero byte means that the file is UTF-16 or binary, so the byte scan cannot rule out a
+    // match.
     if (end.length === 0 && piece.subarray(0, 4).includes(0)) return true;
     const seam = Buffer.concat([end, piece.subarray(0, overlap)]);
     if (texts.some((text) => piece.includes(text) || seam.includes(text))) return true;

@@ -1,10 +1,13 @@
-/** Measures the ways across junctions. A turn that may wait inside consists of several lanes. */
+/**
+ * Measures the length of connections across junctions. A turn with an internal waiting position
+ * consists of several internal lanes.
+ */
 import type { SumoConnection, SumoNetwork } from './sumo-network.ts';
 
-/** Lanes inside a junction, one behind the other. */
+/** Maximum number of consecutive internal lanes in one connection. */
 const PARTS_MAX = 4;
 
-/** Returns a function that gives the length of a connection inside its junction, in metres. */
+/** Returns a function that sums the lengths of a connection's internal lanes, in metres. */
 export const insideLengths = ({
   edges,
   connections,

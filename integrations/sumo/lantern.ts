@@ -1,10 +1,10 @@
 /**
- * The lamps of one traffic light in SUMO. It takes the lamps that a lamp driver shows, and reports
- * what SUMO does not show of them.
+ * Controls one traffic light in SUMO. It applies the lamp states from a lamp driver and reports a
+ * fault if SUMO shows a different state.
  *
- * It handles lamps and not the bulbs of `cabinet/hardware.ts`: SUMO has its own states for a
- * permissive green and for flashing, and reads them once a step. Bulbs that are switched on and off
- * in between would seem to be always on or always off.
+ * It works with lamp states rather than the individual bulbs of `cabinet/hardware.ts`, because SUMO
+ * has its own states for permissive green and flashing, and samples them once per step. A bulb that
+ * flashes between steps would appear to be always on or always off.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { type MatchedLight, stateOf } from './signal-heads.ts';
@@ -13,9 +13,9 @@ import { type Command, setTrafficLight } from './traci/commands.ts';
 export class Lantern {
   readonly light: string;
   readonly #heads: MatchedLight['heads'];
-  /** The state to show; undefined while SUMO’s own program runs. */
+  /** The desired state string. Undefined while SUMO's own program is running. */
   #wanted: string | undefined;
-  /** The state that was last sent to SUMO. */
+  /** The state string that was last sent to SUMO. */
   #told: string | undefined;
   #fault: string | undefined;
 
@@ -24,28 +24,31 @@ export class Lantern {
     this.#heads = heads;
   }
 
-  /** Shows these lamps from the next step on. A group that is left out shows red. */
+  /** Sets the lamp states for the next step. Omitted signal groups are red. */
   show(lamps: Lamps): void {
     this.#wanted = stateOf(this.#heads, lamps);
   }
 
-  /** What was wrong after the last step. */
+  /** Describes the state mismatch found after the last step, if any. */
   get fault(): string | undefined {
     return this.#fault;
   }
 
-  /** The commands for SUMO before the next step. */
+  /** Returns the TraCI commands to send before the next step. */
   commands(): Command<undefined>[] {
     if (this.#wanted === undefined || this.#wanted === this.#told) return [];
     this.#told = this.#wanted;
     return [setTrafficLight(this.light, 'state', this.#wanted)];
   }
 
-  /** Takes the state that SUMO shows after a step. A state that differs is sent again. */
+  /**
+   * Checks the state that SUMO reports after a step. On a mismatch, the desired state is sent
+   * again.
+   */
   see(state: string | undefined): void {
     this.#fault = undefined;
     if (this.#told === undefined || state === this.#told) return;
-    this.#fault = `SUMO shows ${state ?? 'nothing'} at ${this.light}, but was told ${this.#told}`;
+    this.#fault = `SUMO shows ${state ?? 'no state'} at ${this.light}, but was set to ${this.#told}`;
     this.#told = undefined;
   }
 }

@@ -1,13 +1,13 @@
 /**
- * Reads programs of SUMO's type NEMA. Their phases have no yellow, and are listed by ring: one phase
- * of each ring runs at a time, and all rings cross a barrier together
+ * Converts SUMO programs of type NEMA to sequential programs. NEMA phases have no yellow states and
+ * are listed by ring: one phase of each ring runs at a time, and all rings cross a barrier together
  * (https://sumo.dlr.de/docs/Simulation/NEMA.html).
  */
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 
 /**
- * The same program with a phase for each step of the rings, and its yellow and red. Without rings
- * that fit, the program stays as it is.
+ * Flattens the rings into one green phase per ring position, each followed by its yellow and red
+ * phases. A program without valid rings is returned unchanged.
  */
 export const withoutRings = (program: SumoProgram): SumoProgram => {
   const { params, phases } = program;
@@ -23,7 +23,7 @@ export const withoutRings = (program: SumoProgram): SumoProgram => {
   return { ...program, phases: steps.flatMap(timed), ringPhases: phases };
 };
 
-/** Phases that run together, as one phase with the change that follows. */
+/** Merges concurrent NEMA phases into one green phase, followed by its yellow and red phases. */
 const timed = (together: readonly SumoPhase[]): SumoPhase[] => {
   const longest = (of: (phase: SumoPhase) => number) => Math.max(...together.map(of));
   const state = [...(together[0]?.state ?? '')]

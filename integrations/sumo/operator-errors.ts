@@ -1,10 +1,13 @@
-/** Turns errors of SUMO and of its files into messages for operators. */
+/** Converts errors from SUMO and its input files to `OperatorError`. */
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readFailure } from '../../runtime/files/system-errors.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
 import { NetworkError } from './sumo-network.ts';
 
-/** Reports errors of SUMO and of input files without a stack trace. */
+/**
+ * Runs `action` and rethrows SUMO and input file errors as `OperatorError`, which prints without a
+ * stack trace.
+ */
 export const asOperatorError = async <T>(act: () => Promise<T>): Promise<T> => {
   try {
     return await act();

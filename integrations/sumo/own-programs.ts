@@ -1,8 +1,8 @@
 /**
- * Writes the programs that SUMO runs by itself, as a baseline for comparisons: those of the network
- * as they are timed there (`fixed`), or with greens that SUMO ends by gaps (`actuated`). They get
- * the same amber and red clearance as all other controls of a comparison. They are written as an
- * additional file, because SUMO uses the program that it reads last.
+ * Generates the baseline programs that SUMO runs by itself: the network's programs with their
+ * original timing (`sumo-fixed`), or with gap-based actuation (`sumo-actuated`). They get the same
+ * amber and red clearance times as the other control modes in a comparison. They are written to an
+ * additional file, because SUMO runs the program that it loads last.
  */
 import { withoutRings } from './nema.ts';
 import { programFile } from './program-file.ts';
@@ -12,29 +12,30 @@ import type { SumoNetwork } from './sumo-network.ts';
 export const OWN_CONTROLS = ['sumo-fixed', 'sumo-actuated'] as const;
 export type OwnControl = (typeof OWN_CONTROLS)[number];
 
-/** Bounds of a green that SUMO ends by gaps. In seconds. */
+/** Minimum and maximum duration of an actuated green (`minDur`, `maxDur`). */
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
 
-/** The control, and how changes are timed. */
+/** The baseline control mode and its change intervals. */
 export interface OwnTimes {
   readonly control: OwnControl;
-  /** The length of every amber; by default as in the network. In seconds. */
+  /** Duration of every amber. Default: the value in the network. */
   readonly amberS?: number | undefined;
   /**
-   * Red between an amber and the next green, where the network has none. It is taken from that
-   * green, because programs stay coordinated only while they keep their cycle. In seconds.
+   * Red clearance to insert between an amber and the next green if the network has none. It is
+   * subtracted from that green, because programs stay coordinated only if their cycle length is
+   * unchanged.
    */
   readonly redClearanceS?: number;
 }
 
-/** The additional file of one control. */
+/** Formats the additional file for one baseline control mode. */
 export const ownProgramsFile = (
   { programs }: Pick<SumoNetwork, 'programs'>,
   { control, amberS, redClearanceS = 0 }: OwnTimes,
 ): string => {
   const lights = new Map<string, SumoProgram>();
-  // Of several programs of a light, SUMO runs the last.
+  // If a traffic light has several programs, SUMO runs the last one.
   for (const program of programs) {
     if (!program.type.startsWith('rail_'))
       lights.set(program.light, withoutRings(inOrder(program)));
@@ -54,7 +55,10 @@ export const ownProgramsFile = (
   return programFile(written);
 };
 
-/** A phase with its amber, or after the clearance of the groups that had amber before it. */
+/**
+ * Applies the amber time to a yellow phase, or inserts a red clearance phase before a green that
+ * follows a yellow.
+ */
 const timed = (
   before: SumoPhase,
   phase: SumoPhase,
@@ -64,7 +68,7 @@ const timed = (
   if (hasYellow(phase)) {
     return { clearance: [], own: { ...phase, durationS: amberS ?? durationS } };
   }
-  /** A turn that changes from permissive to protected green needs the clearance too. */
+  /** A turn that changes from permissive to protected green also needs red clearance. */
   const turnsGreen = (light: string, link: number) => {
     const was = before.state[link] ?? 'r';
     return light === 'G' ? was !== 'G' : light === 'g' && !/g/i.test(was);

@@ -1,9 +1,10 @@
 /**
- * Sees who stands at a crossing with lights and wants to cross, as a push button or a detector at
- * the kerb does. It does not depend on how vehicles are sensed.
+ * Detects pedestrians who are waiting at a signalised crossing, like a push button or a kerbside
+ * detector. It is independent of the vehicle sensing level.
  *
- * In SUMO people wait in the walking area before a crossing, and know their next edge there. SUMO
- * lists the people of an edge, so only those who come to such a corner are asked where they go.
+ * In SUMO, persons wait on the walking area before a crossing, and their next edge is that
+ * crossing. TraCI lists the persons on an edge, so the sensor subscribes only to persons who enter
+ * such a walking area.
  */
 import type { PeopleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -14,17 +15,19 @@ import { type Observations, watch } from './traci/observations.ts';
 import { edge, person } from './traci/variables.ts';
 
 export interface PeopleSensor {
-  /** Commands before the first step. */
+  /** Returns the TraCI commands to send before the first step. */
   begin(): readonly Command<unknown>[];
-  /** Commands before the next step. Each is returned once. */
+  /**
+   * Returns the TraCI commands to send before the next step. Each command is returned only once.
+   */
   next(): readonly Command<unknown>[];
-  /** Who waits after a step. */
+  /** Returns the pedestrians who are waiting after a step. */
   see(observations: Observations): WaitingPerson[];
-  /** The readings of each intersection that has crossings with lights: one for each of them. */
+  /** Returns one reading per signalised crossing, keyed by intersection. */
   readingsOf(waiting: readonly WaitingPerson[]): ReadonlyMap<string, readonly PeopleReading[]>;
 }
 
-/** Whoever is slower stands. */
+/** Speed below which a pedestrian counts as waiting. */
 const STANDING_MPS = 0.5;
 
 type Place = Omit<WaitingPerson, 'person'>;
@@ -74,8 +77,8 @@ export const peopleSensor = (
 };
 
 /**
- * The signal group for each way from a walking area to a crossing, as `AREA CROSSING`. A crossing
- * has one signal for both directions, or one for each.
+ * Maps each pair of walking area and crossing (key `AREA CROSSING`) to its signal group. A crossing
+ * has either one link index for both directions or one per direction.
  */
 const crossingPlaces = (
   intersections: readonly Intersection[],

@@ -1,10 +1,10 @@
 /**
- * Writes signal programs as an additional file. SUMO runs the program of a light that it reads last,
- * so these come into force without a change of the network.
+ * Formats signal programs as a SUMO additional file. SUMO runs the program that it loads last for
+ * each traffic light, so these programs take effect without changing the network.
  */
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 
-/** The text of the file. Attributes of phases that are not set are left out. */
+/** Formats the additional file. Phase attributes that are undefined are omitted. */
 export const programFile = (programs: readonly SumoProgram[]): string =>
   `<additional>\n${programs.map(programText).join('')}</additional>\n`;
 

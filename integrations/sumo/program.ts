@@ -1,21 +1,21 @@
-/** Finds SUMO's programs on this host, and says how to install them. */
+/** Locates SUMO's executables on this host, and provides installation and version hints. */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from './error.ts';
 
-/** Without a window, with one, and the tools that make networks. */
+/** The command-line simulator, the GUI simulator, and the tools that build networks. */
 export type SumoProgram = 'sumo' | 'sumo-gui' | 'netconvert' | 'netgenerate';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** On Debian and Ubuntu. */
+/** The installation command on Debian and Ubuntu. */
 const INSTALL = 'apt-get install sumo';
 
 /**
- * The path of a program: in SUMO_HOME if it is there, else the first on PATH. Throws a `SumoError`
- * that says how to install it, or that it has no display.
+ * Returns the path of a SUMO executable, searching `SUMO_HOME` and then `PATH`. Throws `SumoError`
+ * if it is not installed, or if `sumo-gui` has no display.
  */
 export const findSumo = (program: SumoProgram, environment: Environment): string => {
   const { SUMO_HOME, PATH, DISPLAY } = environment;
@@ -24,15 +24,15 @@ export const findSumo = (program: SumoProgram, environment: Environment): string
   const found = folders.map((folder) => join(folder, program)).find(isProgram);
   if (found !== undefined) {
     if (program !== 'sumo-gui' || process.platform !== 'linux' || DISPLAY) return found;
-    throw new SumoError('sumo-gui needs an X display, and DISPLAY names none; leave out --gui');
+    throw new SumoError('sumo-gui needs an X display, but DISPLAY is not set; omit --gui');
   }
   throw new SumoError(
-    `${program} was not found on PATH${SUMO_HOME ? ` nor in SUMO_HOME (${SUMO_HOME})` : ''}; ` +
+    `${program} was not found on PATH${SUMO_HOME ? ` or in SUMO_HOME (${SUMO_HOME})` : ''}; ` +
       `install Eclipse SUMO: ${INSTALL}`,
   );
 };
 
-/** Whether a program is installed. */
+/** True if a SUMO executable is installed and can run. */
 export const hasSumo = (program: SumoProgram, environment: Environment): boolean => {
   try {
     return findSumo(program, environment) !== '';
@@ -41,13 +41,16 @@ export const hasSumo = (program: SumoProgram, environment: Environment): boolean
   }
 };
 
-/** The version of the installed SUMO, such as 1.15.0. */
+/** Returns the version of the installed SUMO, such as 1.15.0. */
 const installedVersion = async (environment: Environment): Promise<string | undefined> => {
   const { stdout } = await promisify(execFile)(findSumo('sumo', environment), ['--version']);
   return / Version v?(\d+(?:\.\d+)*)/.exec(stdout)?.[1];
 };
 
-/** Says so if a network is newer than the installed SUMO, which may then fail on it. */
+/**
+ * Returns a hint if the network version is newer than the installed SUMO, which may fail to load
+ * it.
+ */
 export const newerThanSumo = async (
   version: string | undefined,
   environment: Environment,
@@ -56,18 +59,18 @@ export const newerThanSumo = async (
   if (version === undefined || installed === undefined) return undefined;
   const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
   return isNewer
-    ? `the network is of SUMO ${version}, and SUMO ${installed} is installed; install a newer one`
+    ? `the network was built for SUMO ${version}, but SUMO ${installed} is installed; upgrade SUMO`
     : undefined;
 };
 
-/** Says what helps if SUMO did not know an option of the scenario. */
+/** Returns a hint if SUMO's error message reports an unknown option in the scenario. */
 export const unknownToSumo = async (
   error: string,
   environment: Environment,
 ): Promise<string | undefined> => {
   if (!error.includes('No option with the name')) return undefined;
-  const installed = await installedVersion(environment).catch(() => 'another version');
-  return `SUMO ${installed} is installed; remove the option, or install the SUMO that has it`;
+  const installed = await installedVersion(environment).catch(() => '(unknown version)');
+  return `SUMO ${installed} is installed; remove the option, or install a version that supports it`;
 };
 
 const isProgram = (path: string): boolean => {

@@ -1,22 +1,23 @@
 /**
- * How far a scenario reaches. It may come from a stranger, and SUMO reads and writes whatever file
- * it is told to. So a scenario may only name files in its own folder, or in one that the user gave.
+ * Restricts the files that a scenario may access. A scenario is untrusted, and SUMO reads and
+ * writes any file that the scenario specifies. A scenario may therefore only reference files in its
+ * own directory, or in the directory that the user passes with `--reach`.
  */
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { SumoError } from './error.ts';
 import type { XmlHandler } from './xml.ts';
 
-/** Places that SUMO knows, and the device that keeps nothing. */
+/** SUMO's special output names and the null device, which never refer to a regular file. */
 const HARMLESS = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
-/** SUMO sends an output to a socket if its name is that of a host with a port. */
+/** Matches `host:port`, which SUMO treats as a socket when it is used as an output name. */
 const SOCKET = /^[^/\\]+:\d+$/;
 const TIME = /^\d+(:\d+)+$/;
-/** Parameters of vehicles and their types that name a file for the results of a device. */
+/** Matches the vehicle and vehicle type parameters that specify a device's output file. */
 const DEVICE_FILE = /\bdevice\.\w+\.file\b/;
 
 export class Reach {
-  /** The path of the scenario. */
+  /** Absolute path of the scenario's configuration file. */
   readonly file: string;
   readonly #folder: string;
   readonly #root: string;
@@ -27,41 +28,45 @@ export class Reach {
     this.#root = root === undefined ? this.#folder : targetOf(resolve(root));
   }
 
-  /** Whether a name in `file` leads out of what the scenario may read and write. */
+  /** True if `name`, referenced in `file`, is a socket or a path outside the allowed directory. */
   isBeyond(name: string, file: string = this.file): boolean {
     if (HARMLESS.has(name.toLowerCase())) return false;
     return leaves(this.#root, placeOf(name, file)) || (SOCKET.test(name) && !TIME.test(name));
   }
 
-  /** What helps against names that lead out. */
+  /** Returns the remedy to show for references that are outside the allowed directory. */
   adviceFor(names: readonly string[], file: string = this.file): string {
     const socket = names.find((name) => SOCKET.test(name));
-    if (socket !== undefined) return `no output may go to a host such as ${socket}; name a file`;
+    if (socket !== undefined)
+      return `output to a network host such as ${socket} is not allowed; specify a file`;
     let folder = this.#folder;
     const places = names.map((name) => placeOf(name, file));
     while (places.some((place) => leaves(folder, place))) folder = dirname(folder);
     const nearby = relative('', folder) || '.';
-    return `if you trust it, add --reach ${nearby.length < folder.length ? nearby : folder}`;
+    return `if you trust the scenario, add --reach ${nearby.length < folder.length ? nearby : folder}`;
   }
 
-  /** The path of a file that `file` tells SUMO to read. Throws `SumoError` when it is outside. */
+  /**
+   * Resolves an input file that `file` references. Throws `SumoError` if it is outside the allowed
+   * directory.
+   */
   pathTo(name: string, file: string = this.file): string {
     if (!this.isBeyond(name, file)) return resolve(dirname(file), name);
     throw new SumoError(
-      `it names ${name}, which is outside of its folder; ${this.adviceFor([name], file)}`,
+      `the referenced file ${name} is outside the scenario's directory; ${this.adviceFor([name], file)}`,
     );
   }
 
   /**
-   * Checks the elements of a file for what they make SUMO read or write. Every file may have
-   * detectors, also a network.
+   * Returns an XML handler that checks the file references of each element. Any file, even a
+   * network, may define detectors with output files.
    */
   elementsOf(file: string): XmlHandler['open'] {
     return (name, { file: results, href, dest, output, key = '', value }, fail) => {
       const check = (path: string | undefined, from = file) => {
         if (path === undefined || !this.isBeyond(path, from)) return;
         const advice = this.adviceFor([path], from);
-        fail(`<${name}> names ${path}, which is outside of its folder; ${advice}`);
+        fail(`<${name}> references ${path}, which is outside the scenario's directory; ${advice}`);
       };
       check(results);
       if (name === 'include') check(href);
@@ -81,7 +86,7 @@ const leaves = (root: string, path: string): boolean => {
 const placeOf = (name: string, file: string): string =>
   targetOf(resolve(dirname(file), name.replaceAll('\\', '/')));
 
-/** Where a path leads through symbolic links, also if there is no file yet. */
+/** Resolves the symbolic links in a path, even if the file does not exist yet. */
 const targetOf = (path: string): string => {
   try {
     return realpathSync(path);

@@ -1,7 +1,7 @@
 /**
- * The results that SUMO writes at the end of a run. SUMO writes one file of trips and one of
- * statistics. They are written where they are read here, and handed on to where the scenario wants
- * them.
+ * Collects the results that SUMO writes at the end of a run. SUMO supports only one tripinfo output
+ * and one statistic output. Both are redirected to a temporary directory, parsed, and then copied
+ * to the paths that the scenario specifies.
  */
 import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
@@ -16,7 +16,7 @@ import { readStatistics, type Statistics, type Trips, tripsReader } from './trip
 
 const TRIPS = 'greenwave-trips.xml';
 const STATISTICS = 'greenwave-statistics.xml';
-/** With fewer digits, short delays would be rounded away. */
+/** Minimum output precision. With fewer decimals, short delays would be rounded to zero. */
 const PRECISION_MIN = 2;
 
 export class Results {
@@ -28,7 +28,10 @@ export class Results {
     this.#scenario = scenario;
   }
 
-  /** Rejects with `SumoError` if a file that the scenario wants cannot be written. */
+  /**
+   * Prepares the outputs in `folder`. Rejects with `SumoError` if an output file of the scenario is
+   * not writable.
+   */
   static async in(
     folder: string,
     scenario: Pick<SumoScenario, 'file' | 'values'>,
@@ -36,7 +39,8 @@ export class Results {
     const results = new Results(folder, scenario);
     const prefix = optionOf(scenario.values, 'prefix') ?? '';
     await mkdir(join(folder, dirname(`${prefix}-`)), { recursive: true });
-    // SUMO replaces TIME by the time of its start.
+    // SUMO replaces `TIME` in the prefix with its start time, so such paths cannot be tested in
+    // advance.
     if (!prefix.includes('TIME')) {
       for (const option of ['trips', 'statistics'] as const)
         await results.#write(option, prefix, []);
@@ -44,7 +48,7 @@ export class Results {
     return results;
   }
 
-  /** The options that make SUMO write everything that is read here. */
+  /** The command-line options that make SUMO write all required outputs. */
   get args(): string[] {
     const precision = optionOf(this.#scenario.values, 'precision');
     const isCoarse = precision !== undefined && Number(precision) < PRECISION_MIN;
@@ -59,16 +63,18 @@ export class Results {
       'true',
       '--duration-log.statistics',
       'true',
-      // The emissions of each vehicle, by SUMO's model of its class (HBEFA3).
+      // Enables emission output for every vehicle, using SUMO's model for its class (HBEFA3).
       '--device.emissions.probability',
       '1',
-      // Since SUMO 1.24 outputs may be tables.
+      // SUMO 1.24 and later also support tabular output formats.
       ...(this.#scenario.values.has('output.format') ? ['--output.format', 'xml'] : []),
       ...(isCoarse ? ['--precision', `${PRECISION_MIN}`] : []),
     ];
   }
 
-  /** To be called when SUMO has ended. */
+  /**
+   * Parses the results and copies them to the scenario's outputs. Call this after SUMO has exited.
+   */
   async read(): Promise<Trips & Statistics> {
     const [trips, statistics] = [await this.#find(TRIPS), await this.#find(STATISTICS)];
     const { values } = this.#scenario;
@@ -85,15 +91,20 @@ export class Results {
     return { ...reader.end(), ...readStatistics(text) };
   }
 
-  /** SUMO begins the names of all outputs with the scenario's `output-prefix`. */
+  /**
+   * Finds an output file by suffix, because SUMO prepends the scenario's `output-prefix` to its
+   * name.
+   */
   async #find(name: string): Promise<{ file: string; prefix: string }> {
     const files = await readdir(this.#folder, { recursive: true });
     const found = files.find((file) => file.endsWith(name));
-    if (found === undefined) throw new SumoError('SUMO has written no results');
+    if (found === undefined) throw new SumoError('SUMO did not write its result files');
     return { file: join(this.#folder, found), prefix: found.slice(0, -name.length) };
   }
 
-  /** Takes the whole text, also where the scenario wants none of it. */
+  /**
+   * Writes one of the scenario's outputs. Consumes all of `text` even if the output is disabled.
+   */
   async #write(
     option: 'trips' | 'statistics',
     prefix: string,
@@ -113,14 +124,14 @@ export class Results {
     } catch (error) {
       if (error instanceof SumoError) throw error;
       const { code } = error as NodeJS.ErrnoException;
-      throw new SumoError(`${place}, an output of the scenario, cannot be written (${code})`);
+      throw new SumoError(`cannot write the scenario's output file ${place} (${code})`);
     }
   }
 }
 
 const NOWHERE = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
 
-/** A file of SUMO in pieces that end before an element of the second level. */
+/** Streams a SUMO output file in chunks that each end just before a child element of the root. */
 async function* wholeElements(file: string): AsyncGenerator<string> {
   let rest = '';
   for await (const piece of createReadStream(file, 'utf8')) {
@@ -136,10 +147,10 @@ async function* wholeElements(file: string): AsyncGenerator<string> {
   yield rest;
 }
 
-/** How SUMO begins the line of such an element, and that of its end. */
+/** The line prefix of the opening and closing tags of the root element's children. */
 const SECOND_LEVEL = '\n    <';
 
-/** The trips without what the scenario has not asked for. */
+/** Removes the trips and emission data that the scenario's own options did not request. */
 const asWanted = (text: string, values: SumoScenario['values']): string => {
   const isOn = (name: string) => /^(true|1|t|yes|on|x)$/i.test(values.get(name) ?? '');
   const unfinished = isOn('tripinfo-output.write-unfinished');

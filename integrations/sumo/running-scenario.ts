@@ -1,12 +1,12 @@
 /**
- * Runs a SUMO scenario step by step under lamps that the caller sets. All links of a light change
- * at once, each step checks that SUMO shows the lamps it was sent, and returns the sensor readings
- * of each intersection.
+ * Runs a SUMO scenario step by step, with lamp states set by the caller. All links of a traffic
+ * light change at once. Each step verifies that SUMO shows the states that were sent, and returns
+ * the sensor readings of each intersection.
  *
- * Changed lamps, new subscriptions and the step travel in one message, and one answer brings all
- * values. Nothing is asked for singly while the simulation runs.
+ * Lamp changes, new subscriptions and the step command are sent in one TraCI message, and one
+ * response returns all values. No individual queries are sent while the simulation runs.
  *
- * A light keeps its program from the network until its lamps are set for the first time.
+ * A traffic light runs its program from the network until its lamps are set for the first time.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,31 +36,35 @@ export interface RunningScenarioOptions
   /** The intersections whose lamps are set and whose sensors are read. */
   readonly intersections: readonly Intersection[];
   readonly sensing: Sensing;
-  /** Whether steps include sightings of every vehicle, for figures and diagrams. */
+  /** Whether each step includes a sighting of every vehicle, for statistics and diagrams. */
   readonly sights?: boolean;
-  /** Further options of SUMO’s command line: `['--seed', '7', '--time-to-teleport', '300']`. */
+  /**
+   * Additional SUMO command-line arguments, such as `['--seed', '7', '--time-to-teleport', '300']`.
+   */
   readonly args?: readonly string[];
 }
 
-/** The result of a step. Lists contain vehicle ids. */
+/** The result of a simulation step. `departed`, `arrived` and similar lists contain vehicle ids. */
 export interface ScenarioStep {
-  /** SUMO’s time after the step. */
+  /** SUMO's simulation time after the step. */
   readonly timeS: number;
   readonly readings: Readings;
-  /** What the nodes of each intersection get: its readings, and who waits at its crossings. */
+  /** The sensor frame for each intersection's nodes: vehicle readings and waiting pedestrians. */
   readonly reads: ReadonlyMap<string, Read>;
-  /** Empty unless `sights` is set. */
+  /**
+   * Each vehicle's position relative to its next signal. Empty unless the `sights` option is set.
+   */
   readonly sightings: readonly Sighting[];
-  /** Those who stand at a crossing with lights, however vehicles are sensed. */
+  /** The pedestrians waiting at signalised crossings, regardless of the vehicle sensing level. */
   readonly people: readonly WaitingPerson[];
   readonly departed: readonly string[];
   readonly arrived: readonly string[];
   readonly teleported: readonly string[];
   readonly emergencyStopping: readonly string[];
   readonly colliding: readonly string[];
-  /** Vehicles that are driving or have yet to start. */
+  /** Number of vehicles that are running or have yet to depart. */
   readonly expected: number;
-  /** Commands that SUMO rejected and values that it could not give, in words. */
+  /** Error messages for the commands that SUMO rejected and the values that it could not return. */
   readonly troubles: readonly string[];
 }
 
@@ -68,13 +72,15 @@ export interface RunningScenario {
   readonly timeS: number;
   readonly stepS: number;
   readonly sumo: Sumo;
-  /** Shows these lamps from the next step on. Throws for an unknown intersection. */
+  /**
+   * Sets an intersection's lamp states for the next step. Throws if the intersection is unknown.
+   */
   show(intersection: string, lamps: Lamps): void;
-  /** What was wrong with the lamps of an intersection after the last step. */
+  /** Describes the lamp state mismatch at an intersection after the last step, if any. */
   fault(intersection: string): string | undefined;
-  /** Runs one step, or all steps up to an instant. Rejects when SUMO has ended. */
+  /** Runs one step, or all steps up to `timeS`. Rejects if SUMO has exited. */
   step(timeS?: number): Promise<ScenarioStep>;
-  /** Ends SUMO, whatever it is doing. */
+  /** Stops SUMO, even if it is busy. */
   close(): Promise<Ending>;
 }
 
@@ -84,7 +90,7 @@ const clock = watch(simulation, [
 ]);
 const states = watch(trafficLight, ['state']);
 
-/** Starts a scenario. When it rejects with `SumoError`, it leaves nothing behind. */
+/** Starts a scenario. Rejects with `SumoError` after stopping SUMO and removing temporary files. */
 export const startScenario = async (options: RunningScenarioOptions): Promise<RunningScenario> => {
   const { scenario, intersections, sensing, sights } = options;
   let lights: readonly MatchedLight[] = [];
@@ -110,7 +116,9 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
   }
 };
 
-/** Starts SUMO. Once everything is loaded, the file of detectors is not needed any more. */
+/**
+ * Starts SUMO with a temporary detector file, which is removed once SUMO has loaded the scenario.
+ */
 const started = async (options: RunningScenarioOptions, sensors: Sensors): Promise<Sumo> => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-sumo-'));
   try {
@@ -160,10 +168,14 @@ const beginning = async (
   return { timeS, stepS };
 };
 
-/** The values of these outcomes. Throws one `SumoError` that lists all rejected commands. */
+/**
+ * Returns the values of these command outcomes. Throws one `SumoError` that lists all rejected
+ * commands.
+ */
 const valuesOf = <T>(outcomes: readonly Outcome<T>[]): T[] => {
   const refused = outcomes.flatMap((one) => ('refused' in one ? [one.refused.message] : []));
-  if (refused.length > 0) throw new SumoError(`SUMO refuses:\n  ${refused.join('\n  ')}`);
+  if (refused.length > 0)
+    throw new SumoError(`SUMO rejected these commands:\n  ${refused.join('\n  ')}`);
   return outcomes.flatMap((one) => ('value' in one ? [one.value] : []));
 };
 
@@ -191,7 +203,7 @@ const runningScenario = ({
   const lanterns = new Map(lights.map((light) => [light.intersection, new Lantern(light)]));
   const lanternOf = (intersection: string): Lantern => {
     const lantern = lanterns.get(intersection);
-    if (!lantern) throw new SumoError(`${intersection} is no intersection of this scenario`);
+    if (!lantern) throw new SumoError(`${intersection} is not an intersection of this scenario`);
     return lantern;
   };
   let nowS = startS;
@@ -202,7 +214,7 @@ const runningScenario = ({
       throw toSumoError(error);
     });
     const seen = clock.in(observations).get('');
-    if (!seen) throw new SumoError('SUMO did not say what time it is');
+    if (!seen) throw new SumoError('SUMO did not report the simulation time');
     nowS = seen.timeS;
     const shown = states.in(observations);
     for (const lantern of lanterns.values()) lantern.see(shown.get(lantern.light)?.state);

@@ -1,6 +1,6 @@
 /**
- * Reads a SUMO scenario from disk, as far as it must be known before SUMO starts, and checks what it
- * names: a scenario may come from a stranger (`reach.ts`).
+ * Reads the parts of a SUMO scenario that are needed before SUMO starts, and checks its file
+ * references, because a scenario is untrusted (see `file-scope.ts`).
  */
 import { isOn, readSumoConfig, type SumoConfig } from './config.ts';
 import { text } from './element.ts';
@@ -13,21 +13,27 @@ import { NetworkError, readSumoNetwork, type SumoNetwork } from './sumo-network.
 import { xmlReader } from './xml.ts';
 
 export interface SumoScenario extends SumoConfig {
-  /** The path of the configuration. */
+  /** Absolute path of the configuration file. */
   readonly file: string;
   readonly roads: SumoNetwork;
 }
 
 export interface ScenarioOptions {
-  /** The folder in which the scenario may read and write files; by default its own. */
+  /**
+   * The directory in which the scenario may read and write files. Default: the scenario's
+   * directory.
+   */
   readonly reach?: string | undefined;
-  /** The variables that a configuration may use. */
+  /** The environment variables that the configuration may reference. */
   readonly environment?: Environment;
-  /** Whether the scenario is not to be run: its routes are not looked at then. */
+  /** True if the scenario is only imported and not run. Its route files are then not checked. */
   readonly isForPrograms?: boolean;
 }
 
-/** Rejects with a `SumoError` that names the file. All paths are absolute. */
+/**
+ * Reads a scenario and makes all its paths absolute. Rejects with a `SumoError` that names the
+ * file.
+ */
 export const readScenario = async (
   file: string,
   { reach: root, environment = process.env, isForPrograms = false }: ScenarioOptions = {},
@@ -35,7 +41,7 @@ export const readScenario = async (
   const reach = new Reach(file, root);
   const config = await naming(file, async () => {
     if ((await rootOf(file)) === 'net') {
-      throw new SumoError('it is a network; name the scenario (.sumocfg) that uses it');
+      throw new SumoError('the file is a network; specify the scenario (.sumocfg) that uses it');
     }
     const read = readSumoConfig(await configText(file), environment);
     assertWithin(reach, read.values);
@@ -56,13 +62,13 @@ export const readScenario = async (
   return { ...config, ...paths, roads: { ...roads, programs } };
 };
 
-/** Whether a file is a scenario's configuration, by its name or its first element. */
+/** True if a file is a SUMO configuration, based on its extension or its root element. */
 export const isConfiguration = async (file: string): Promise<boolean> => {
   if (file.endsWith('.sumocfg')) return true;
   return /configuration$/i.test((await rootOf(file)) ?? '');
 };
 
-/** The name of a file’s first element. */
+/** Returns the name of a file's root element. */
 const rootOf = async (file: string): Promise<string | undefined> => {
   let root: string | undefined;
   const reader = xmlReader({
@@ -80,37 +86,48 @@ const rootOf = async (file: string): Promise<string | undefined> => {
   return root;
 };
 
-/** SUMO’s mesoscopic model knows neither where vehicles are nor what they lose at lights. */
+/**
+ * Rejects SUMO's mesoscopic model, which has neither vehicle positions nor time loss at traffic
+ * lights.
+ */
 const assertMicroscopic = (values: SumoConfig['values']): void => {
   if (!isOn(values.get('mesosim'))) return;
-  throw new SumoError('it asks for mesosim, in which no light can see traffic; remove that option');
+  throw new SumoError(
+    'the scenario enables mesosim, in which traffic lights cannot detect traffic; remove that option',
+  );
 };
 
-/** Some options make SUMO write a file. */
+/**
+ * Checks every option value for paths outside the allowed directory, because some options make SUMO
+ * write files.
+ */
 const assertWithin = (reach: Reach, values: SumoConfig['values']): void => {
   const beyond = [...values].flatMap(([name, value]) => {
     const names = value
       .split(',')
       .map((one) => one.trim())
       .filter((one) => reach.isBeyond(one) && !name.endsWith('params'));
-    return names.length > 0 ? [{ names, told: `<${name} value="${value.slice(0, 200)}"/>` }] : [];
+    return names.length > 0
+      ? [{ names, element: `<${name} value="${value.slice(0, 200)}"/>` }]
+      : [];
   });
   if (beyond.length === 0) return;
   const advice = reach.adviceFor(beyond.flatMap(({ names }) => names));
-  const list = beyond.map(({ told }) => told).join(', ');
-  throw new SumoError(`it names what is outside of its folder: ${list}; ${advice}`);
+  const list = beyond.map(({ element }) => element).join(', ');
+  throw new SumoError(
+    `options reference files outside the scenario's directory: ${list}; ${advice}`,
+  );
 };
 
-/** Files that include each other would be read for ever. */
+/** Maximum include depth, which stops circular includes. */
 const INCLUDED_MAX = 16;
 
-/** Between the programs of its own, a file may include others. */
+/**
+ * A section of an additional file: its programs up to the next `<include>`, and the included file.
+ */
 type Part = { readonly programs: SumoProgram[]; readonly included?: string };
 
-/**
- * The signal programs of an additional file and of those that it includes, in the order in which
- * SUMO reads them.
- */
+/** Returns the signal programs of an additional file and its includes, in SUMO's load order. */
 const readAdditional = async (file: string, reach: Reach, depth = 0): Promise<SumoProgram[]> => {
   const programs: SumoProgram[] = [];
   for (const part of await naming(file, () => partsOf(file, reach, depth))) {
@@ -121,8 +138,8 @@ const readAdditional = async (file: string, reach: Reach, depth = 0): Promise<Su
 };
 
 /**
- * Route files are long, so they are parsed only if they may name other files. Some SUMO reads while
- * it runs.
+ * Checks the file references in a route file, some of which SUMO only loads during the run. Route
+ * files are large, so they are parsed only if they may contain a reference.
  */
 const checkRoutes = async (file: string, reach: Reach, depth = 0): Promise<void> => {
   if (!(await naming(file, () => hasAnyOf(file, NAMING)))) return;
@@ -131,7 +148,7 @@ const checkRoutes = async (file: string, reach: Reach, depth = 0): Promise<void>
   }
 };
 
-/** Without one of these, no vehicle has a device with a file, and no other file is included. */
+/** A route file that contains none of these strings has no device output files and no includes. */
 const NAMING = ['.file', '<include', '&#', '<!DOCTYPE'];
 
 const partsOf = async (file: string, reach: Reach, depth: number): Promise<Part[]> => {
@@ -142,7 +159,7 @@ const partsOf = async (file: string, reach: Reach, depth: number): Promise<Part[
     open: (name, attributes, fail) => {
       check(name, attributes, fail);
       if (name === 'include') {
-        if (depth === INCLUDED_MAX) fail(`files include each other more than ${depth} deep`);
+        if (depth === INCLUDED_MAX) fail(`includes are nested more than ${depth} levels deep`);
         const included = reach.pathTo(text({ name, attributes, fail }, 'href'), file);
         parts.push({ programs, included });
         programs = [];

@@ -1,7 +1,8 @@
 /**
- * Makes sensor readings from SUMO: subscribes to the values that a level of sensing needs, and
- * converts them after each step. Values that the level cannot know are not requested. `vehicles`
- * knows each vehicle's next turn, as vehicles do that communicate with the roadside.
+ * Produces sensor readings from SUMO: subscribes to the variables that a sensing level needs, and
+ * converts them after each step. Variables that real sensors of that level could not measure are
+ * not requested. The `vehicles` level includes each vehicle's next turn, as connected vehicles
+ * would report it.
  */
 
 import {
@@ -21,33 +22,40 @@ import type { Command } from './traci/commands.ts';
 import { type Observations, watch } from './traci/observations.ts';
 import { inductionLoop, laneArea, type ValuesOf, vehicle } from './traci/variables.ts';
 
-/** The intersections to sense, and their network. */
+/** The intersections to monitor, and their network. */
 export interface SensedNetwork {
   readonly intersections: readonly Intersection[];
   readonly network: SumoNetwork;
 }
 
-/** The traffic after a step. */
+/** The traffic state after a simulation step. */
 export interface Traffic {
   readonly observations: Observations;
-  /** Vehicles that started during the step and are still there. */
+  /** Vehicles that departed during the step and are still in the network. */
   readonly departed: readonly string[];
 }
 
 export interface Sensors {
   /** The additional file that SUMO must load, if any. */
   readonly file?: string;
-  /** Commands before the first step, for the vehicles that are already driving. */
+  /**
+   * Returns the TraCI commands to send before the first step, given the vehicles already running.
+   */
   begin(vehicles: readonly string[]): readonly Command<unknown>[];
-  /** The readings of every intersection after a step. */
+  /** Returns the readings of every intersection after a step. */
   read(traffic: Traffic): Readings;
-  /** When vehicles came onto loops and left them, if the sensors know; after `read`. */
+  /**
+   * Returns the times at which vehicles entered and left each loop. Only loop sensors support this.
+   * Call it after `read`.
+   */
   edges?(nowS: number): ReadonlyMap<string, readonly DetectorEdge[]>;
-  /** Commands before the next step. Each is returned once. */
+  /**
+   * Returns the TraCI commands to send before the next step. Each command is returned only once.
+   */
   next(): readonly Command<unknown>[];
 }
 
-/** The sensors of these intersections. `lights` is called once SUMO runs. */
+/** Creates the sensors for these intersections. `lights` is not called until SUMO is running. */
 export const sensorsOf = (
   sensing: Sensing,
   surveyed: SensedNetwork,
@@ -82,7 +90,8 @@ const loopSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Se
   const edgesOf = ({ id: loop }: LoopSite, nowS: number): DetectorEdge[] => {
     const here = present.get(loop) ?? new Set<string>();
     const edges = (last.get(loop)?.vehicleData ?? []).flatMap(({ id, enteredS, leftS }) => {
-      // SUMO lists whoever left at the very end of a step in the next one, too.
+      // SUMO also lists a vehicle in the next step if it left the loop exactly at the end of a
+      // step.
       if (leftS !== undefined && leftS <= beforeS && !here.has(id)) return [];
       const came = here.has(id) ? [] : [{ loop, isOn: true, agoS: nowS - enteredS }];
       if (leftS === undefined) here.add(id);
@@ -155,11 +164,11 @@ const laneSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Se
   };
 };
 
-/** Where the movements of a light's link begin. */
+/** The intersection, signal group and incoming lanes of one link index. */
 interface LinkPlace {
   readonly intersection: string;
   readonly group: string;
-  /** The lanes from which the link is used. */
+  /** The incoming lanes of the link. */
   readonly lanes: readonly string[];
 }
 
@@ -171,7 +180,10 @@ const vehicleSensors = (
   const ids = intersections.map(({ id }) => id);
   const insides = insidesOf(intersections, network);
   let places: ReadonlyMap<string, LinkPlace> | undefined;
-  /** The approach of each vehicle; while it is inside a junction, the one it came from. */
+  /**
+   * The current approach of each vehicle. A vehicle inside a junction keeps the approach that it
+   * came from.
+   */
   let approaches: ReadonlyMap<string, Approaching> = new Map();
   let newcomers: readonly string[] = [];
   return {
@@ -211,7 +223,9 @@ const vehicleSensors = (
   };
 };
 
-/** The approach of a vehicle on `lane`, or on the lane that it must change to for this link. */
+/**
+ * Returns a vehicle's approach: its current lane, or the lane that it must change to for this link.
+ */
 const approachOf = ({ intersection, group, lanes }: LinkPlace, lane: string): Approaching => ({
   intersection,
   group,
@@ -241,10 +255,10 @@ const linkPlaces = (
   return places;
 };
 
-/** The junction that a lane is inside of; empty for a lane of a street. */
+/** Returns the junction id of an internal lane, or the empty string for a normal lane. */
 const junctionOf = (lane: string): string => /^:(.+)_\d+_\d+$/.exec(lane)?.[1] ?? '';
 
-/** The junctions of each intersection. */
+/** Maps each intersection to the ids of its junctions. */
 const insidesOf = (intersections: readonly Intersection[], { edges, connections }: SumoNetwork) => {
   const vias = new Map<string, string>();
   for (const { from, fromLane, via } of connections) {

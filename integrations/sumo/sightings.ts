@@ -1,6 +1,6 @@
 /**
- * Finds for every vehicle the next signal that it obeys and the distance to it, however long.
- * Figures and diagrams of a run are made of these; nodes never get them.
+ * Finds each vehicle's next signal and the distance to it, without a range limit. These sightings
+ * are used for the statistics and diagrams of a run; nodes never receive them.
  */
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Sighting } from '../../simulation/traffic/sighting.ts';
@@ -10,24 +10,29 @@ import { type Observations, watch } from './traci/observations.ts';
 import { vehicle } from './traci/variables.ts';
 
 export interface SightingSensor {
-  /** Commands before the first step, for the vehicles that are already driving. */
+  /**
+   * Returns the TraCI commands to send before the first step, given the vehicles already running.
+   */
   begin(vehicles: readonly string[]): readonly Command<unknown>[];
-  /** Commands before the next step. Each is returned once. */
+  /**
+   * Returns the TraCI commands to send before the next step. Each command is returned only once.
+   */
   next(): readonly Command<unknown>[];
   /**
-   * The sightings after a step; `departed` are the vehicles that started in it and are still there.
+   * Returns the sightings after a step. `departed` lists the vehicles that departed in that step
+   * and are still in the network.
    */
   see(observations: Observations, departed: readonly string[]): Sighting[];
 }
 
 const ahead = watch(vehicle, ['signalsAhead', 'speedMps']);
 
-/** Sees all vehicles. `lights` is called once SUMO runs. */
+/** Creates a sensor that tracks all vehicles. `lights` is not called until SUMO is running. */
 export const sightingSensor = (
   sensing: Sensing,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
-  // The sensors of this level already subscribe to the signals ahead of each vehicle.
+  // The `vehicles` sensing level already subscribes to each vehicle's next traffic lights.
   const isWatched = sensing === 'vehicles';
   let places: ReadonlyMap<string, Pick<Sighting, 'intersection' | 'group'>> | undefined;
   let newcomers: readonly string[] = [];

@@ -1,10 +1,10 @@
 /**
- * Maps signal groups to SUMO’s traffic lights: which index of a light’s state belongs to which
- * group, and which letter stands for each lamp
- * (https://sumo.dlr.de/docs/Simulation/Traffic_Lights.html).
+ * Maps signal groups to SUMO traffic lights: the signal group of each link index, and the state
+ * character for each lamp state (https://sumo.dlr.de/docs/Simulation/Traffic_Lights.html).
  *
- * The running simulation lists what its lights control. Each movement of the district is checked
- * against that list, because a district of another network would light the wrong lamps.
+ * The running simulation reports the controlled links of each traffic light. Every movement of the
+ * district is validated against them, because a district from another network would switch the
+ * wrong signals.
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -13,21 +13,21 @@ import { SumoError } from './error.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { ControlledLink } from './traci/value-types.ts';
 
-/** One index of a light’s state. */
+/** The signal head for one link index of a traffic light. */
 export interface Head {
   readonly group: string;
   readonly kind: Group['kind'];
-  /** SUMO’s `s` in the network's own programs: a turn on red after a stop is allowed. */
+  /** True if a turn on red after a stop is allowed (state `s` in the network's programs). */
   readonly mayTurn: boolean;
-  /** Whether the movement has priority by the signs while the light is off. */
+  /** True if the movement has priority while the traffic light is off. */
   readonly hasPriority: boolean;
 }
 
-/** An intersection and its light in SUMO. */
+/** An intersection and its traffic light in SUMO. */
 export interface MatchedLight {
   readonly intersection: string;
   readonly light: string;
-  /** By index; undefined where the index belongs to no group. */
+  /** Signal heads by link index. An entry is undefined if the link belongs to no signal group. */
   readonly heads: readonly (Head | undefined)[];
 }
 
@@ -40,7 +40,7 @@ interface Place {
 
 const MISTAKES_SHOWN_MAX = 10;
 
-/** Finds each intersection’s light. Throws one `SumoError` that lists all mismatches. */
+/** Finds each intersection's traffic light. Throws one `SumoError` that lists all mismatches. */
 export const matchLights = (
   intersections: readonly Intersection[],
   lights: LightsSeen,
@@ -55,18 +55,20 @@ export const matchLights = (
     );
     const found = movements.map(({ from, to }) => places.get(`${from} ${to}`)?.light);
     const light = found.find((one) => one !== undefined) ?? '';
-    // Programs may have letters for signals that control nothing.
+    // A program's state string may contain unused link indices.
     const program = network.programs?.findLast((one) => one.light === light);
     const letters = program?.phases[0]?.state.length ?? 0;
     const length = Math.max(lights.get(light)?.length ?? 0, letters);
     const heads: (Head | undefined)[] = Array.from({ length }, () => undefined);
     if (movements.length === 0) {
-      mistakes.push(`${intersection} has no movements; make the district with greenwave import`);
+      mistakes.push(`${intersection} has no movements; create the district with greenwave import`);
     }
     for (const { group, link, from, to, stopThenTurn } of movements) {
       const place = places.get(`${from} ${to}`);
       if (place?.light !== light || place.link !== link) {
-        const truth = place ? `link ${place.link} of ${place.light}` : 'no light’s';
+        const truth = place
+          ? `link ${place.link} of ${place.light}`
+          : 'not controlled by any traffic light';
         mistakes.push(`${intersection} ${group.id}: link ${link}, ${from} → ${to}, is ${truth}`);
       }
       const known = heads[link];
@@ -83,7 +85,7 @@ export const matchLights = (
   return matched;
 };
 
-/** The light and link that control each movement, by its lanes. */
+/** Maps each pair of incoming and outgoing lanes to its traffic light and link index. */
 const placesOf = (lights: LightsSeen): Map<string, Place> => {
   const places = new Map<string, Place>();
   for (const [light, links] of lights) {
@@ -94,7 +96,9 @@ const placesOf = (lights: LightsSeen): Map<string, Place> => {
   return places;
 };
 
-/** The movements that have priority by the signs, by their lanes. */
+/**
+ * Returns the lane pairs of the connections that have priority while their traffic light is off.
+ */
 const withPriority = ({
   edges,
   connections,
@@ -111,20 +115,21 @@ const withPriority = ({
 const misfit = (mistakes: readonly string[]): string => {
   const more = mistakes.length - MISTAKES_SHOWN_MAX;
   const shown = mistakes.slice(0, MISTAKES_SHOWN_MAX).map((mistake) => `\n  ${mistake}`);
-  return `the district does not fit the network; import it again:${shown.join('')}${more > 0 ? `\n  and ${more} more` : ''}`;
+  return `the district does not match the network; import it again:${shown.join('')}${more > 0 ? `\n  and ${more} more` : ''}`;
 };
 
-/** The state of a light that shows these lamps: one letter for each of its links. */
+/** Returns the SUMO state string for these lamp states, with one character per link. */
 export const stateOf = (heads: MatchedLight['heads'], lamps: Lamps): string =>
   heads.map((head) => (head ? letterOf(lamps[head.group] ?? 'red', head) : 'r')).join('');
 
 /**
- * Pedestrians get no yellow, which is their clearance here, because SUMO lets them start on it. On
- * flashing red vehicles go after a stop, as at a stop sign (MUTCD 4D).
+ * Returns the SUMO state character for a lamp state. Pedestrian amber is clearance time and maps to
+ * red, because SUMO lets persons start crossing on yellow. On flashing red, vehicles proceed after
+ * a stop, as at a stop sign (MUTCD 4D).
  *
- * Where a light flashes amber or is dark, the signs hold, as in SUMO’s own program `off`: `O` for
- * movements with priority and `o` for those that yield. With `O` for all, every vehicle would drive
- * on; with `o` for all, each would wait for the others.
+ * On flashing amber or a dark signal, the priority rules apply, as in SUMO's `off` program: `O` for
+ * movements with priority and `o` for those that yield. With `O` on all links no vehicle would
+ * yield, and with `o` on all links the vehicles would deadlock.
  */
 const letterOf = (lamp: Lamp, { kind, mayTurn, hasPriority }: Head): string => {
   const isPedestrian = kind === 'pedestrian';

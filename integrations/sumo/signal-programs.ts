@@ -1,6 +1,6 @@
 /**
- * Reads the signal programs of networks and additional files. Of several programs of a light, SUMO
- * runs the one that it read last.
+ * Parses the signal programs in networks and additional files. If a traffic light has several
+ * programs, SUMO runs the one that it loaded last.
  */
 import { type Element, number, text } from './element.ts';
 
@@ -9,9 +9,12 @@ export interface SumoPhase {
   readonly state: string;
   readonly minS?: number;
   readonly maxS?: number;
-  /** The number of the phase that follows, if it is not the next. */
+  /** Index of the following phase, if it is not the next one in the list. */
   readonly next?: number;
-  /** In a NEMA program: its number, the yellow and red that follow, and the gap that ends it. */
+  /**
+   * NEMA attributes: the phase number, the yellow and red times, and the vehicle extension
+   * (`vehext`).
+   */
   readonly nema?: {
     readonly name: string;
     readonly yellowS: number;
@@ -26,27 +29,29 @@ export interface SumoProgram {
   readonly type: string;
   readonly offsetS: number;
   readonly phases: SumoPhase[];
-  /** Of a NEMA program that was read as one without rings: its phases as they were. */
+  /** The original phases of a NEMA program whose rings have been flattened. */
   readonly ringPhases?: readonly SumoPhase[];
-  /** Further settings, by key. */
+  /** The program's `<param>` values, by key. */
   readonly params?: Map<string, string>;
-  /** Whether the offset counts from the beginning of the simulation. */
+  /** True if the offset is the simulation's begin time (`offset="begin"`). */
   readonly isFromBegin?: true;
-  /** The WAUT that puts another program in force later, and when. */
+  /** The WAUT that later switches to another program, and the time of that switch. */
   readonly switched?: { readonly waut: string; readonly atS: number };
-  /** For a WAUT, which is no program: when its lights change to which. */
+  /** The switch times and target programs. Only set if this entry represents a WAUT. */
   readonly switches?: { readonly atS: number; readonly to: string }[];
 }
 
-/** The type of a WAUT, which switches programs by time, and of each light that follows one. */
+/**
+ * Pseudo program type for a WAUT (a program switching schedule) and for its junction assignments.
+ */
 const SWITCH = 'WAUT';
 
-/** Whether a letter of a phase's state stands for yellow. */
+/** True if a character of a phase's state string means yellow. */
 export const isYellow = (state: string | undefined): boolean => state === 'y' || state === 'Y';
 
 type Programs = { readonly programs: SumoProgram[] };
 
-/** Adds what an element says to the programs that were read before. */
+/** Handlers that add each program-related XML element to the programs parsed so far. */
 export const programElements: Readonly<
   Record<string, (draft: Programs, element: Element) => void>
 > = {
@@ -71,7 +76,8 @@ export const programElements: Readonly<
       state: text(element, 'state'),
       ...(minDur !== undefined && { minS: number(element, 'minDur') }),
       ...(maxDur !== undefined && { maxS: number(element, 'maxDur') }),
-      // Of several numbers, sensors choose; a fixed program takes the first.
+      // `next` may list several phases. Actuated programs choose among them; static programs take
+      // the first.
       ...(next !== undefined && { next: Number.parseInt(next, 10) }),
       ...(program.type === 'NEMA' && {
         nema: {
@@ -109,9 +115,9 @@ export const programElements: Readonly<
 };
 
 /**
- * The programs of each light, without earlier ones of the same name. A `<tlLogic>` without phases
- * gives an earlier program another offset. The last one is in force when the simulation begins; a
- * WAUT may have chosen it.
+ * Merges the programs of each traffic light. A later program replaces an earlier one with the same
+ * id, and a `<tlLogic>` without phases only changes the offset. A traffic light's last program in
+ * the result is active at the begin time, and may have been selected by a WAUT.
  */
 export const mergePrograms = (
   programs: readonly SumoProgram[],
@@ -145,7 +151,7 @@ export const mergePrograms = (
   return [...merged.values()];
 };
 
-/** The phases that are run, in their order: `next` may leave some out. */
+/** Returns the program with its phases in execution order. The `next` attribute may skip phases. */
 export const inOrder = (program: SumoProgram): SumoProgram => {
   const { phases } = program;
   if (phases.every(({ next }) => next === undefined)) return program;

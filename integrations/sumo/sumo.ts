@@ -1,16 +1,16 @@
 /**
- * Starts a SUMO process and connects to it as its only client: SUMO ends when one of its clients is
- * killed, and stops for all when one is silent.
+ * Starts a SUMO process and connects to it as its only TraCI client. With several clients, SUMO
+ * exits when one is killed, and blocks all of them when one is unresponsive.
  *
- * Errors that SUMO prints become the reason for which pending requests fail, because the connection
- * alone would only say that it was closed.
+ * Pending requests are rejected with the errors that SUMO prints, because the socket only reports
+ * that it was closed.
  *
- * SUMO never outlives its client. It is asked to close, then gets SIGTERM, then SIGKILL, by its
- * process id. It is killed when this process exits, and when this process is killed, SUMO ends
- * because the connection is lost.
+ * SUMO never outlives its client. It is stopped with a close command, then SIGTERM, then SIGKILL,
+ * sent to its process id. It is killed when this process exits. If this process is killed, SUMO
+ * exits because it loses the connection.
  *
- * SUMO listens on every address of the host, and has no option against that; it stops listening as
- * soon as this client is connected.
+ * SUMO listens on all interfaces of the host and has no option to restrict this. It stops listening
+ * as soon as this client has connected.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,51 +25,56 @@ import { connectTo, pipeOver } from './traci/socket.ts';
 import { type SumoWarning, WarningCollector } from './warnings.ts';
 
 export interface SumoOptions {
-  /** As on SUMO's command line: `['-c', 'town.sumocfg', '--seed', '1']`. */
+  /** SUMO's command-line arguments, such as `['-c', 'town.sumocfg', '--seed', '1']`. */
   readonly args: readonly string[];
-  /** Where the program is looked for, and the environment that it gets. */
+  /** The environment of the SUMO process, which is also used to locate the executable. */
   readonly environment: Environment;
-  /** With or without a window. Default without. */
+  /** The executable to run. Default: `sumo`, which has no GUI. */
   readonly program?: Extract<SumoProgram, 'sumo' | 'sumo-gui'>;
-  /** How long SUMO may take until it listens; it loads the scenario after that. */
+  /** Timeout for SUMO to start listening. SUMO loads the scenario afterwards. */
   readonly listenMsMax?: number;
   readonly answerMsMax?: number;
-  /** How long SUMO may take to end on request: it writes its outputs then. */
+  /** Timeout for SUMO to write its outputs and exit after the close command. */
   readonly closeMsMax?: number;
 }
 
-/** How a process ended. */
+/** The exit status and error output of a SUMO process. */
 export interface Ending {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** The end of its standard error. */
+  /** The tail of the process's standard error. */
   readonly errors: string;
   readonly warnings: readonly SumoWarning[];
 }
 
-/** A running SUMO. */
+/** A running SUMO process and its TraCI client. */
 export interface Sumo {
   readonly client: TraciClient;
   readonly pid: number;
   readonly version: Version;
   readonly ended: Promise<Ending>;
-  /** Ends the simulation and the process. Resolves when the process has ended; never rejects. */
+  /**
+   * Closes the simulation and stops the process. Resolves once the process has exited; never
+   * rejects.
+   */
   close(): Promise<Ending>;
 }
 
 const LISTEN_MS_MAX = 10_000;
 const CLOSE_MS_MAX = 30_000;
-/** The interval between attempts to connect. */
+/** Interval between connection attempts. */
 const CONNECT_RETRY_MS = 20;
-/** From SIGTERM to SIGKILL, and from the end of a connection to the end of its process. */
+/** Time to wait for the process to exit after a signal, or after its connection has closed. */
 const EXIT_MS_MAX = 2000;
-/** Ports to try: another program may take a free port before SUMO does. */
+/**
+ * Maximum number of ports to try, because another process may bind a free port before SUMO does.
+ */
 const PORTS_MAX = 3;
-/** Added to the duration of each step; the window has a field to change it. */
+/** Delay that `sumo-gui` adds to each step. The user can change it in the GUI. */
 const GUI_DELAY_MS = '50';
 const ERRORS_CHARACTERS_MAX = 16_384;
 
-/** Starts SUMO and connects. When it rejects with `SumoError`, it leaves no process behind. */
+/** Starts SUMO and connects to it. On failure, stops the process and rejects with `SumoError`. */
 export const startSumo = async (options: SumoOptions): Promise<Sumo> => {
   const file = findSumo(options.program ?? 'sumo', options.environment);
   for (let attempt = 1; ; attempt++) {
@@ -85,7 +90,7 @@ export const startSumo = async (options: SumoOptions): Promise<Sumo> => {
   }
 };
 
-/** Errors of the connection, told as what has become of SUMO. */
+/** Converts a `TraciError` to a `SumoError`. Other errors are returned unchanged. */
 export const toSumoError = (error: unknown): unknown => {
   if (!(error instanceof TraciError)) return error;
   return new SumoError(error.fault === 'closed' ? error.message : `SUMO: ${error.message}`);
@@ -108,7 +113,7 @@ const handshake = async (life: SumoProcess, options: SumoOptions): Promise<Sumo>
   return { client, pid: life.pid, version, ended: life.ended, close };
 };
 
-/** A wait that does not keep the process running. */
+/** Resolves with false after `ms`, using a timer that does not keep the process alive. */
 const patience = (ms: number): Promise<false> => wait(ms, false, { ref: false });
 
 class SumoProcess {
@@ -124,8 +129,8 @@ class SumoProcess {
     const child = spawn(file, [...options.args, ...ownArguments(options, port)], {
       env: options.environment as NodeJS.ProcessEnv,
       stdio: ['ignore', 'ignore', 'pipe'],
-      // A Ctrl-C in a terminal reaches the whole process group at once; SUMO must not end before
-      // this process asks it to.
+      // Ctrl-C in a terminal signals the whole process group. SUMO gets its own group so that it
+      // keeps running until this process closes it.
       detached: true,
     });
     this.#child = child;
@@ -152,19 +157,25 @@ class SumoProcess {
     return this.#child.pid ?? 0;
   }
 
-  /** Resolves when SUMO has accepted the connection. */
+  /**
+   * Retries connecting until SUMO accepts. Rejects with `SumoError` on timeout or if SUMO exits.
+   */
   async connect(msMax: number): Promise<Socket> {
     const tooLate = Date.now() + msMax;
     while (!this.#ending) {
       const socket = await connectTo(this.#port).catch(() => undefined);
       if (socket) return socket;
-      if (Date.now() > tooLate) throw new SumoError(`SUMO does not listen after ${msMax} ms`);
+      if (Date.now() > tooLate)
+        throw new SumoError(`SUMO did not start listening within ${msMax} ms`);
       await wait(CONNECT_RETRY_MS);
     }
     throw new SumoError(endingText(this.#ending));
   }
 
-  /** Why the connection ended, from the error output if the process ends in time. */
+  /**
+   * Returns the reason why the connection closed, taken from SUMO's error output if it exits in
+   * time.
+   */
   async explainEnding(why: string): Promise<string> {
     await Promise.race([this.ended, patience(EXIT_MS_MAX)]);
     return this.#ending ? endingText(this.#ending) : why;
@@ -180,7 +191,7 @@ class SumoProcess {
   }
 }
 
-/** Options that this client needs, after those of the caller. */
+/** Returns the SUMO options that this client needs. They follow the caller's arguments. */
 const ownArguments = ({ args, program }: SumoOptions, port: number): string[] => [
   '--remote-port',
   `${port}`,
@@ -188,26 +199,27 @@ const ownArguments = ({ args, program }: SumoOptions, port: number): string[] =>
   '1',
   '--no-step-log',
   'true',
-  // Without its data folder SUMO would download the schemas, and reject every file where it cannot.
+  // Without its data directory, SUMO would download the XML schemas, and reject every file when
+  // offline.
   ...(args.includes('--xml-validation') ? [] : ['--xml-validation', 'never']),
-  // A scenario with `random` would have another seed in each run.
+  // A scenario that sets `random` would otherwise use a different seed in each run.
   ...(args.includes('--seed') ? ['--random', 'false'] : []),
-  // A window is there to be watched; at full speed an hour would be over in a moment.
+  // Slow the GUI down, because at full speed a simulated hour passes too quickly to watch.
   ...(program === 'sumo-gui' ? ['--start', '--quit-on-end', '--delay', GUI_DELAY_MS] : []),
 ];
 
 const endingText = ({ code, signal, errors }: Ending): string => {
-  const how = signal ? `was ended by ${signal}` : `ended with code ${code}`;
+  const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
   const [assertion] = errors.match(/^.*: Assertion .* failed.*/m) ?? [];
   if (assertion !== undefined) {
-    return `SUMO ${how} at a fault of its own; try another --seed, or a newer SUMO:\n  ${assertion}`;
+    return `SUMO ${how} because of an internal error; try another --seed or a newer SUMO:\n  ${assertion}`;
   }
   const lines = errors.split('\n').filter(Boolean);
-  // The lines after an error that begin with a blank belong to it.
+  // Indented lines after an error line are part of that error.
   const complaints = errors.match(/^Error.*(\n .*)*/gm)?.flatMap((one) => one.split('\n')) ?? [];
   const words = (complaints.length > 0 ? complaints : lines).slice(-10).join('\n  ');
-  // Some options make SUMO write a file and end, such as `save-configuration`.
-  const cause = words === '' && code === 0 ? '; an option of the scenario told it to' : '';
+  // Some options, such as `save-configuration`, make SUMO write a file and exit.
+  const cause = words === '' && code === 0 ? '; an option in the scenario made it exit early' : '';
   return `SUMO ${how}${cause}${words && `:\n  ${words}`}`;
 };
 

@@ -1,6 +1,6 @@
 /**
- * Reads a time as SUMO writes it: in seconds, or as days, hours, minutes and seconds between colons
- * (`--human-readable-time`). Anything else is `NaN`.
+ * Parses a SUMO time value: either seconds, or colon-separated days, hours, minutes and seconds
+ * (`--human-readable-time`). Returns `NaN` for any other input.
  */
 export const secondsOf = (text: string): number => {
   const [, sign = '', rest = ''] = /^\s*(-?)(.*?)\s*$/s.exec(text) ?? [];

@@ -1,27 +1,30 @@
 /**
- * Reads SUMO's results at the end of a run: trips (`--tripinfo-output`) and statistics
- * (`--statistic-output`). Mean delay is defined as in RESCO (Ault and Sharon 2021): the time that a
- * vehicle lost on its way and before it could start, over all vehicles, including those that are
- * still driving and those that never started.
+ * Parses SUMO's outputs at the end of a run: trips (`--tripinfo-output`) and statistics
+ * (`--statistic-output`). Mean delay is defined as in RESCO (Ault and Sharon 2021): time loss plus
+ * departure delay, averaged over all vehicles, including those that are still running and those
+ * that never departed.
  */
 import { SumoError } from './error.ts';
 import { secondsOf } from './time.ts';
 import { type XmlReader, xmlReader } from './xml.ts';
 
 export interface Trips {
-  /** All vehicles that should have driven. */
+  /** Number of vehicles that were scheduled to depart. */
   readonly vehicles: number;
   readonly arrived: number;
-  /** Vehicles that could not start. */
+  /** Number of vehicles that could not be inserted into the network. */
   readonly waitingOutside: number;
   readonly meanDelayS: number;
-  /** Means over the vehicles that started. */
+  /**
+   * Mean trip duration of the vehicles that departed. `meanWaitingS` and `meanStops` cover the same
+   * vehicles.
+   */
   readonly meanTripS: number;
   readonly meanWaitingS: number;
   readonly meanStops: number;
-  /** The emissions of all vehicles until the end of the run. */
+  /** Total CO₂ emissions of all vehicles up to the end of the run. */
   readonly co2Kg: number;
-  /** Those who walk, and what each lost on the ways that they have completed. */
+  /** Number of pedestrians. `meanPeopleDelayS` is their mean time loss on completed walks. */
   readonly people: number;
   readonly meanPeopleDelayS: number;
 }
@@ -42,16 +45,22 @@ const readerOf = (open: (name: string, attributes: Attributes) => void): XmlRead
     },
   });
 
-/** Times may be written with hours and minutes. */
+/**
+ * Parses a numeric attribute, which may be a time in `HH:MM:SS` format. Returns 0 if it is missing
+ * or invalid.
+ */
 const numberOf = (attributes: Attributes, name: string): number => {
   const value = secondsOf(attributes[name] ?? '');
   return Number.isFinite(value) ? value : 0;
 };
 
-/** Reads the trips of a run in pieces: those of a large town are longer than any string. */
+/**
+ * Parses tripinfo output in chunks, because the output of a large scenario exceeds the maximum
+ * string length.
+ */
 export interface TripsReader {
   write(text: string): void;
-  /** The means over all trips. To be called once, after the last piece. */
+  /** Returns the statistics of all trips. Call this once, after the last chunk. */
   end(): Trips;
 }
 
@@ -75,7 +84,7 @@ export const tripsReader = (): TripsReader => {
     if (name === 'walk') {
       if (walkers.isNew) walkers.count += 1;
       walkers.isNew = false;
-      // SUMO does not say what those lost who are still walking.
+      // SUMO does not report the time loss of unfinished walks.
       if (of('arrival') < 0) return;
       if (walkers.isOnTheWay) walkers.arrived += 1;
       walkers.isOnTheWay = false;
@@ -114,7 +123,7 @@ export const tripsReader = (): TripsReader => {
   };
 };
 
-/** Teleports, collisions and emergency stops of a run. */
+/** Parses the numbers of teleports, collisions and emergency stops from SUMO's statistic output. */
 export const readStatistics = (text: string): Statistics => {
   let [teleports, collisions, emergencyStops] = [0, 0, 0];
   const reader = readerOf((name, attributes) => {

@@ -1,9 +1,9 @@
 /**
- * Collects the warnings of SUMO. Many are of one kind, such as one for each vehicle that is removed:
- * the first of each kind is kept, with their number.
+ * Collects SUMO's warnings. Many are of the same kind, such as one per removed vehicle, so only the
+ * first warning of each kind is kept, with a count.
  */
 
-/** A warning, and how many were like it. */
+/** A SUMO warning, and the number of warnings of the same kind. */
 export interface SumoWarning {
   readonly message: string;
   readonly count: number;
@@ -16,7 +16,7 @@ export class WarningCollector {
   readonly #kinds = new Map<string, { message: string; count: number }>();
   #line = '';
 
-  /** Takes a piece of SUMO's error output. */
+  /** Consumes a chunk of SUMO's standard error. */
   write(text: string): void {
     const lines = (this.#line + text).split('\n');
     this.#line = (lines.pop() ?? '').slice(0, LINE_CHARACTERS_MAX);
@@ -39,4 +39,4 @@ export class WarningCollector {
 }
 
 export const warningText = ({ message, count }: SumoWarning): string =>
-  `SUMO warns: ${message}${count > 1 ? ` (and ${count - 1} more of this kind)` : ''}`;
+  `SUMO warning: ${message}${count > 1 ? ` (and ${count - 1} more of this kind)` : ''}`;

@@ -1,42 +1,45 @@
 /**
- * Reads SUMO's XML files of unknown origin. The parser is strict, expands no entities but the five
- * of XML, follows no reference to another file, and limits depth, attributes and lengths, because a
- * network may come from a stranger.
+ * Parses untrusted SUMO XML files. The parser is strict, expands only the five predefined XML
+ * entities, and follows no external references. It limits the nesting depth, the number of
+ * attributes and the length of values.
  */
 import sax from 'sax';
 
-/** SUMO's own files nest four deep. */
+/** Maximum nesting depth. SUMO's own files are four levels deep. */
 export const DEPTH_MAX = 64;
-/** SUMO's own elements have about twenty. */
+/** Maximum number of attributes per element. SUMO's own elements have about twenty. */
 export const ATTRIBUTES_MAX = 256;
-/** One value: the shape of a coast, or the list of a junction's lanes. In characters. */
+/** Maximum length of one value, such as the shape of a coastline or the lane list of a junction. */
 export const VALUE_CHARACTERS_MAX = 2 * 1024 ** 2;
-/** The parser's own limit, which its types do not list. It must not be the first to end a value. */
+/**
+ * Raises the buffer limit of `sax`, which its types do not declare, so that our own limit is
+ * reached first.
+ */
 Object.assign(sax, { MAX_BUFFER_LENGTH: 2 * VALUE_CHARACTERS_MAX });
 
-/** Names that would change the object in which the parser collects attributes. */
+/** Attribute names that would corrupt the object in which the parser collects attributes. */
 const REFUSED_NAMES = new Set(['__proto__', 'hasOwnProperty']);
 
 export interface XmlHandler {
-  /** `fail` adds the line number. */
+  /** Called for each opening tag. Its `fail` argument adds the line number to the error. */
   readonly open: (
     name: string,
     attributes: Readonly<Record<string, string>>,
     fail: (message: string) => never,
   ) => void;
-  /** The text directly inside an element, when the element ends. */
+  /** Called at each closing tag, with the text directly inside the element. */
   readonly content?: (name: string, text: string) => void;
-  /** Throws an error of the caller's own type. */
+  /** Throws the caller's own error type. */
   readonly fail: (message: string) => never;
 }
 
 export interface XmlReader {
   write(text: string): void;
-  /** To be called once, after the last piece. */
+  /** Finishes parsing. Call this once, after the last chunk. */
   end(): void;
 }
 
-/** Reports errors with their line. */
+/** Creates a streaming XML parser whose errors include the line number. */
 export const xmlReader = ({ open, content, fail }: XmlHandler): XmlReader => {
   const parser = sax.parser(true);
   const inside: string[] = [];
@@ -45,17 +48,18 @@ export const xmlReader = ({ open, content, fail }: XmlHandler): XmlReader => {
   const failHere = (message: string): never => fail(`line ${parser.line + 1}: ${message}`);
   parser.onerror = (error) => {
     const [text = ''] = error.message.split('\n');
-    const message = text.startsWith('Non-whitespace before first tag')
-      ? 'this is no XML file'
-      : text;
-    failHere(isEnding ? `the file is cut off, inside <${inside.at(-1) ?? 'nothing'}>` : message);
+    const message = text.startsWith('Non-whitespace before first tag') ? 'not an XML file' : text;
+    failHere(isEnding ? `the file is truncated inside <${inside.at(-1) ?? 'nothing'}>` : message);
   };
-  parser.ondoctype = () => failHere('it has a DOCTYPE, which no file of SUMO needs; remove it');
+  parser.ondoctype = () =>
+    failHere('the file has a DOCTYPE, which SUMO files do not need; remove it');
   parser.onattribute = ({ name }) => {
-    if (REFUSED_NAMES.has(name)) failHere(`an attribute is called ${name}, which none of SUMO is`);
+    if (REFUSED_NAMES.has(name))
+      failHere(`the attribute name ${name} is not allowed in a SUMO file`);
   };
   parser.onopentag = ({ name, attributes }) => {
-    if (inside.length >= DEPTH_MAX) failHere(`<${name}> is nested deeper than ${DEPTH_MAX}`);
+    if (inside.length >= DEPTH_MAX)
+      failHere(`<${name}> is nested more than ${DEPTH_MAX} levels deep`);
     inside.push(name);
     text = '';
     const entries = Object.entries(attributes as Record<string, string>);

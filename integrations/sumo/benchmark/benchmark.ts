@@ -1,4 +1,6 @@
-/** Runs every scenario of a traffic benchmark with every control and seed, one run at a time. */
+/**
+ * Runs every scenario of a traffic benchmark with every control mode and seed, one run at a time.
+ */
 import { basename } from 'node:path';
 import type { Control } from '../../../protocol/district/district.ts';
 import { toSumoTeleportS } from '../drive/drive-options.ts';
@@ -19,7 +21,7 @@ export interface Run<C extends AnyControl = Control> {
 export interface BenchmarkOptions {
   readonly controls: readonly AnyControl[];
   readonly seeds: readonly number[];
-  /** Returns the amber time for a scenario name, or undefined to keep the network's. */
+  /** Returns the amber time for a scenario name, or undefined to keep the network's amber time. */
   readonly amberOf: (scenario: string) => number | undefined;
   readonly redClearanceS: number | 'network';
   readonly teleportAfterS: number;

@@ -1,7 +1,7 @@
 /**
- * Makes towns that nobody tuned anything for: street networks of SUMO's netgenerate with traffic
- * that their own fixed programs cannot cope with. The same seed makes the same towns on every host
- * with the same version of SUMO.
+ * Generates held-out benchmark scenarios, which no controller was tuned for: random networks from
+ * SUMO's `netgenerate`, with enough demand to congest their fixed-time programs. The same seed
+ * generates the same scenarios on every host with the same SUMO version.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -13,26 +13,26 @@ import { findSumo } from '../program.ts';
 import { readScenario, type SumoScenario } from '../scenario.ts';
 import { runOwnPrograms } from './own-runs.ts';
 
-/** Vehicles start in this time; then there is some for those on the way to arrive. In seconds. */
+/** Length of the departure period. The time left until `END_S` lets running vehicles arrive. */
 const TRAFFIC_S = 1200;
 const END_S = 1800;
-/** Traffic grows until the fixed programs delay a vehicle by so much on average. In seconds. */
+/** Range of the target mean delay. Demand grows until the fixed-time programs reach the target. */
 const CONGESTED_S = { least: 90, most: 240 };
 const GROWTH = 1.3;
 const GROWTHS_MAX = 20;
-/** If SUMO takes away more stuck vehicles, streets lock each other and hardly any signal counts. */
+/**
+ * Maximum number of teleports. More indicate gridlock, in which signal control has little effect.
+ */
 const TELEPORTS_MAX = 2;
-/** With fewer lights it is no town. */
+/** Minimum number of traffic lights in a generated network. */
 const LIGHTS_MIN = 4;
-/** By how much more trips begin and end at the edge of a town than within it. */
+/** Weight of fringe edges as trip origins and destinations, relative to inner edges. */
 const THROUGH = 10;
 const WAYS = 40;
-/** How often streets are made anew, and ways drawn, before it gives up. */
+/** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
 const TRIES_MAX = 100;
 
-/**
- * Makes the town `name` in a folder, and returns the path of its scenario. Rejects with `SumoError`.
- */
+/** Generates the scenario `name` in a directory and returns its path. Rejects with `SumoError`. */
 export const makeTown = async (folder: string, seed: string, name: string): Promise<string> => {
   const draw = random(0, `${seed} ${name}`);
   const path = (ending: string) => join(folder, `${name}.${ending}`);
@@ -65,7 +65,10 @@ const streetsWithLights = async (path: (ending: string) => string, draw: Random)
     const ways = lights < LIGHTS_MIN ? [] : waysOf(scenario, draw);
     if (ways.length === WAYS) return { scenario, lights, ways };
   }
-  throw new SumoError(`netgenerate made no town with ${LIGHTS_MIN} lights in ${TRIES_MAX} tries`);
+  throw new SumoError(
+    `netgenerate produced no usable network with at least ${LIGHTS_MIN} traffic lights ` +
+      `in ${TRIES_MAX} attempts`,
+  );
 };
 
 const configuration = (name: string): string => `<configuration>
@@ -137,7 +140,7 @@ interface Way {
   readonly to: string;
 }
 
-/** Where vehicles begin and end, each as often as others drive there. */
+/** Samples origin-destination pairs, with a higher weight for fringe edges. */
 const waysOf = ({ roads }: SumoScenario, draw: Random): readonly Way[] => {
   const next = new Map<string, Set<string>>();
   const entered = new Set<string>();
@@ -162,14 +165,19 @@ const waysOf = ({ roads }: SumoScenario, draw: Random): readonly Way[] => {
   return ways;
 };
 
-/** Whether streets lead from one to the other, and not at once. */
+/**
+ * True if the destination edge is reachable from the origin edge but is not its direct successor.
+ */
 const isWay = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: Way): boolean => {
   const seen = new Set([from]);
   for (const street of seen) for (const one of next.get(street) ?? []) seen.add(one);
   return seen.has(to) && !next.get(from)?.has(to);
 };
 
-/** A vehicle for each of these moments, which are parts of the time of traffic. */
+/**
+ * Formats a route file with one trip per departure time. Times are fractions of the departure
+ * period.
+ */
 const trips = (ways: readonly Way[], moments: readonly number[]): string => {
   const starts = moments.map((part, k) => ({ atS: part * TRAFFIC_S, way: ways[k % ways.length] }));
   const lines = starts

@@ -1,10 +1,12 @@
-/** The results of the runs of a traffic benchmark, and their means per scenario and control. */
+/**
+ * The results of the runs of a traffic benchmark, and their means per scenario and control mode.
+ */
 import type { Control } from '../../../protocol/district/district.ts';
 import type { OwnControl } from '../own-programs.ts';
 
 export type AnyControl = Control | OwnControl;
 
-/** The result of one run. Lamps of SUMO's own programs are not checked for safety. */
+/** The result of one run. Runs with SUMO's own programs are not checked for safety violations. */
 export interface Row {
   readonly scenario: string;
   readonly control: AnyControl;

@@ -1,4 +1,6 @@
-/** Runs a scenario under SUMO's own programs, without any node, for comparisons. */
+/**
+ * Runs a scenario with SUMO's own signal programs and no Greenwave nodes, as a benchmark baseline.
+ */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,7 +17,7 @@ export interface OwnOptions extends OwnTimes {
   readonly teleportS: number;
 }
 
-/** Rejects with `SumoError`, and leaves nothing behind. */
+/** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
 export const runOwnPrograms = async (scenario: SumoScenario, options: OwnOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
   const programs = join(folder, 'programs.add.xml');

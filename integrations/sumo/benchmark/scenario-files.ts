@@ -19,11 +19,13 @@ export const generateScenarios = async (
 ): Promise<string[]> => {
   const present = await readdir(folder).catch((error) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw new OperatorError(`${folder} cannot be used as a folder for towns; name a new one`);
+    throw new OperatorError(
+      `${folder} cannot be used as a directory for generated scenarios; specify a new directory`,
+    );
   });
   if (present.length > 0) {
     throw new OperatorError(
-      `${folder} has files already; name a new folder, or leave out --held-out to use its scenarios`,
+      `${folder} is not empty; specify a new directory, or omit --held-out to use its scenarios`,
     );
   }
   const files: string[] = [];
@@ -39,14 +41,14 @@ export const generateScenarios = async (
 export const findScenarios = async (folder: string): Promise<string[]> => {
   const names = await readdir(folder).catch((error) => {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a folder`);
-    if (code === 'ENOENT') throw new OperatorError(`there is no folder ${folder}`);
+    if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a directory`);
+    if (code === 'ENOENT') throw new OperatorError(`directory ${folder} does not exist`);
     throw new OperatorError(readFailure(folder, error));
   });
   const within = await Promise.all(
     names.map(async (name) => {
       const path = join(folder, name);
-      // Symbolic links to folders count as folders; broken links are skipped.
+      // Symbolic links to directories count as directories; broken links are skipped.
       const about = await stat(path).catch(() => undefined);
       if (!about?.isDirectory()) return about ? [path] : [];
       return (await readdir(path)).map((file) => join(path, file));
@@ -57,5 +59,7 @@ export const findScenarios = async (folder: string): Promise<string[]> => {
     .filter((file) => file.endsWith('.sumocfg'))
     .sort();
   if (files.length > 0) return files;
-  throw new OperatorError(`${folder}: there is no .sumocfg in it, nor in a folder of it`);
+  throw new OperatorError(
+    `${folder}: no .sumocfg file found in this directory or its direct subdirectories`,
+  );
 };

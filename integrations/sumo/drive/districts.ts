@@ -1,4 +1,4 @@
-/** The districts of a scenario, each simulated as a city of its own, at the same virtual instant. */
+/** Runs one simulation for each district of a scenario and keeps them at the same virtual time. */
 import type { Read } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { City, type CityOptions } from '../../../simulation/district/city.ts';
@@ -21,7 +21,7 @@ export class Districts {
     for (const city of this.all) city.start();
   }
 
-  /** Lets virtual time pass until an instant or until the first violation. */
+  /** Advances virtual time to `untilMs`, or until the first invariant violation. */
   async run(untilMs: number): Promise<void> {
     for (const city of this.all) {
       if (this.violations.length > 0) return;
@@ -29,7 +29,7 @@ export class Districts {
     }
   }
 
-  /** Delivers readings by intersection at a virtual instant. */
+  /** Schedules the delivery of each intersection's sensor frame at virtual time `atMs`. */
   sense(reads: ReadonlyMap<string, Read>, atMs: number): void {
     for (const city of this.all) {
       const served = new Set(city.district.intersections.map(({ id }) => id));

@@ -1,6 +1,6 @@
 /**
- * Writes the event logs of all intersections of a run, as `greenwave measures` reads them, with the
- * file of detectors that belongs to them. SUMO's time has no date: it is counted from 1 January 2001.
+ * Writes the event log of all intersections of a run, and the matching detector file, in the format
+ * that `greenwave measures` reads. SUMO time has no date, so timestamps start at 1 January 2001.
  */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { CSV_HEADER, csvText } from '../../event-log/writing/csv-text.ts';
 import { detectorsText } from '../../event-log/writing/detectors-text.ts';
 
 const DAY_MS = Date.UTC(2001, 0, 1);
-/** How many events are sorted and written at once. */
+/** Number of buffered events above which the buffer is sorted and flushed. */
 const WRITTEN_AT_ONCE = 10_000;
 
 export class DriveLog {
@@ -25,7 +25,7 @@ export class DriveLog {
   readonly #events: JournalEvents;
   readonly #nodes: ReadonlyMap<string, readonly string[]>;
   #waiting: LogEvent[] = [];
-  /** What turns the time of the nodes into that of SUMO. */
+  /** Offset that converts the nodes' virtual time to SUMO time. */
   #offsetMs = 0;
 
   constructor(folder: string, district: District) {
@@ -41,7 +41,9 @@ export class DriveLog {
     this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));
   }
 
-  /** SUMO begins now, at this time of its own. What was before has earlier times. */
+  /**
+   * Aligns the nodes' virtual time with SUMO's begin time. Warm-up events get earlier timestamps.
+   */
   begin(cityMs: number, sumoS: number): void {
     this.#offsetMs = DAY_MS + sumoS * 1000 - cityMs;
   }

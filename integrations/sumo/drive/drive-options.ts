@@ -7,7 +7,10 @@ import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
 /** The progress of a run, in simulated seconds since the start of the scenario. */
 export interface DriveProgress {
   readonly simulatedS: number;
-  /** Undefined if the scenario has no end time, and runs until its last vehicle arrives. */
+  /**
+   * The duration of the run. Undefined if the scenario has no end time, in which case it runs until
+   * the last vehicle arrives.
+   */
   readonly totalS: number | undefined;
 }
 
@@ -19,13 +22,15 @@ export interface DriveOptions {
   readonly sensing?: Sensing | undefined;
   /** The random seed of SUMO and of the nodes, from 0 to 2³¹ − 1. Default: 1. */
   readonly seed?: number | undefined;
-  /** The amber time for vehicles. Default: the network's. */
+  /** The amber time for vehicles. Default: the amber time in the network's programs. */
   readonly amberS?: number | undefined;
-  /** The red clearance time, or `'network'` to keep that of each signal. Default: 0. */
+  /** The red clearance time, or `'network'` to keep each signal's own value. Default: 0. */
   readonly redClearanceS?: number | 'network' | undefined;
   /** The minimum green time. Default: 5. */
   readonly minGreenS?: number | undefined;
-  /** How long a vehicle may be stuck before SUMO teleports it; 0 for never. Default: 300. */
+  /**
+   * The time that a vehicle may be stuck before SUMO teleports it; 0 disables this. Default: 300.
+   */
   readonly teleportAfterS?: number | undefined;
   /** Whether nodes use their neighbours' forecasts of approaching vehicles. Default: true. */
   readonly useForecasts?: boolean | undefined;
@@ -77,6 +82,6 @@ export const validateDriveOptions = (options: DriveOptions): void => {
   }
 };
 
-/** Converts `teleportAfterS` to SUMO's `--time-to-teleport`, for which -1 means never. */
+/** Converts `teleportAfterS` to SUMO's `--time-to-teleport`, where -1 disables teleporting. */
 export const toSumoTeleportS = (teleportAfterS: number): number =>
   teleportAfterS === 0 ? -1 : teleportAfterS;

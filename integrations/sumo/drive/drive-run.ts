@@ -1,8 +1,9 @@
 /**
- * Runs a SUMO scenario under a city of real nodes, step by step. The city advances to the middle of
- * a step, SUMO gets the lamps that are lit then and makes the step, and the nodes get the sensor
- * readings at its end. So lamps change in SUMO at most half a step early or late, and on average on
- * time. Using SUMO's clock for the nodes would tie their timers to whole seconds.
+ * Co-simulates a SUMO scenario with simulated Greenwave nodes, in lockstep. The nodes advance to
+ * the middle of a SUMO step, SUMO receives their current lamp states and executes the step, and the
+ * nodes receive the sensor readings at the end of the step. Lamp changes therefore reach SUMO at
+ * most half a step early or late, with a mean error of zero. Driving the nodes from SUMO's clock
+ * would quantise their timers to whole seconds.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -31,22 +32,22 @@ import { percentOf, Recording } from './recording.ts';
 export interface DriveSetup {
   readonly scenario: SumoScenario;
   readonly district: District;
-  /** The same as several districts, each with a leader of its own. They hear nothing of each other. */
+  /** `district` split into several districts, each with its own leader. They do not communicate. */
   readonly parts?: readonly District[] | undefined;
   readonly sensing: Sensing;
   readonly seed: number;
-  /** The end in SUMO's time; a scenario without an end stops with its last vehicle. */
+  /** End time in SUMO time. If undefined, the run ends when the last vehicle arrives. */
   readonly endS?: number | undefined;
   readonly teleportS: number;
   readonly gui?: boolean | undefined;
   readonly journal?: ((line: JournalLine) => void) | undefined;
-  /** The faults to inject. They are for one district. */
+  /** The faults to inject. Only supported with a single district. */
   readonly faults?: readonly Fault[];
   /** The period in which vehicle positions are recorded for a time-space diagram. */
   readonly trajectorySpan?: Span | undefined;
-  /** The folder for the event logs of the intersections. */
+  /** The directory for the event logs of the intersections. */
   readonly eventLog?: string | undefined;
-  /** Called after each step. */
+  /** Called after each simulation step. */
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
 
@@ -61,49 +62,61 @@ export interface DriveOutcome extends CityOutcome {
   readonly co2Kg: number;
   readonly people: number;
   readonly meanPeopleDelayS: number;
-  /** How long each stood at crossings with lights, and the longest that anybody stood at one. */
+  /**
+   * Mean waiting time per pedestrian at signalised crossings. `longestPeopleWaitingS` is the
+   * longest single wait.
+   */
   readonly meanPeopleWaitingS: number;
   readonly longestPeopleWaitingS: number;
-  /** Arrivals during green, as if no vehicle had been held up, in percent of all arrivals. */
+  /** Percentage of vehicles that would have arrived on green at free-flow speed. */
   readonly arrivalsOnGreenPercent: number;
   readonly teleports: number;
   readonly collisions: number;
   readonly emergencyStops: number;
   readonly longestRedS: number;
   readonly longestRedAt: string;
-  /** Who waited in line for longer than one red of the same signal, and the longest of them. */
+  /**
+   * Number of road users who queued through more than one red at the same signal. `longestInLineS`
+   * and `longestInLineAt` describe the longest such wait.
+   */
   readonly waitedInLine: number;
   readonly longestInLineS: number;
   readonly longestInLineAt: string;
-  /** The lamp changes, arrivals and vehicle positions from which diagrams can be drawn. */
+  /** The recorded lamp changes, arrivals and vehicle positions, as input for diagrams. */
   readonly recording: Recording;
   readonly unsafe: number;
-  /** The first safety violations, in words. */
+  /** Descriptions of the first safety violations. */
   readonly findings: readonly string[];
-  /** What SUMO warned of, each kind once. */
+  /** SUMO's warnings, one per kind. */
   readonly warnings: readonly SumoWarning[];
-  /** The name and version of SUMO: its model of emissions changes with them. */
+  /** SUMO's name and version. Its emission model depends on the version. */
   readonly sumo: string;
-  /** The duration of the run, and the part of it that was spent on waiting for SUMO. In seconds. */
+  /** Wall-clock duration of the run. `sumoS` is the part of it spent waiting for SUMO. */
   readonly wallS: number;
   readonly sumoS: number;
-  /** The most memory that this process had, without SUMO. */
+  /** Peak resident memory of this process, excluding SUMO. */
   readonly memoryMB: number;
-  /** The time that the planning steps took. */
+  /** Timing statistics of the planning steps. */
   readonly planning: Planning;
 }
 
-/** Nodes find each other, form a cluster and light their lamps before the first vehicle starts. */
+/**
+ * Warm-up limit. During warm-up, before SUMO starts, the nodes discover each other, form a cluster
+ * and switch on their lamps.
+ */
 const WARM_UP_MS_MAX = 180_000;
 const WARM_UP_MS_MIN = 30_000;
-/** The time of the nodes when SUMO begins, so that programs keep their offsets to SUMO's time. */
+/**
+ * The nodes' virtual time when SUMO starts. Program offsets are shifted by it to stay aligned with
+ * SUMO time.
+ */
 export const CITY_AHEAD_S: number = WARM_UP_MS_MIN / 1000;
 const LOOK_MS = 1000;
 const FINDINGS_MAX = 10;
 
-/** Runs the scenario to its end. Rejects with `SumoError`, and leaves nothing behind. */
+/** Runs the scenario to its end and removes all temporary files. Rejects with `SumoError`. */
 export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
-  // A missing SUMO is reported at once, and not after the lamps are lit.
+  // Fail before the warm-up if SUMO is not installed.
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
   try {
@@ -150,7 +163,7 @@ const driveIn = async (folder: string, options: DriveSetup): Promise<DriveOutcom
   const record = new Recording(district, scenario.roads, trajectorySpan);
   const walks = new PeopleWaits();
   log?.begin(city.now(), scenario.beginS);
-  const parts = { city, street, lamps, reds, walks, watch, record, log };
+  const parts: Parts = { city, street, lamps, reds, walks, watch, record, log };
   const ride = await runStreet(options, parts).catch(async (error) => {
     await street.close();
     throw error;
@@ -234,13 +247,14 @@ const runStreet = async (
     }
   };
   for (let k = 0; endS === undefined || street.timeS < endS - stepS / 2; k += 1) {
-    // Lamps are read in the middle of the step, so a change is missed by half a step at most.
+    // Lamps are sampled in the middle of the step, so the timing error is at most half a step.
     await city.run(originMs + (k + 0.5) * stepS * 1000);
     if (city.violations.length > 0) break;
     showChanged();
     watch.noteLeader(stepS);
     const endMs = originMs + (k + 1) * stepS * 1000;
-    // The nodes go on while SUMO works, until they need its readings. A run ends with its last lamps.
+    // The nodes run concurrently with SUMO's step until they need its readings. They do not advance
+    // during the final step, so a run ends with the lamp states that SUMO last received.
     const goesOn = endS !== undefined && street.timeS + stepS < endS - stepS / 2;
     const [step, idleMs] = await Promise.all([
       street.step(),
@@ -261,16 +275,19 @@ const runStreet = async (
   return { sumoMs };
 };
 
-/** A slower vehicle counts as standing. */
+/** Speed below which a vehicle counts as stopped. */
 const STANDING_MPS = 0.5;
 
-/** Those who come to a signal next and are within the reach of sensors, whatever these report. */
+/**
+ * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,
+ * regardless of the sensing level.
+ */
 const nearSignals = ({ sightings, people }: ScenarioStep): Approaching[] => [
   ...sightings
     .filter(({ distanceM }) => distanceM <= SENSED_M_MAX)
     .map(({ vehicle, speedMps, intersection, group }) => {
       return { who: vehicle, intersection, group, stands: speedMps < STANDING_MPS };
     }),
-  // A vehicle and a person may have the same id.
+  // The suffix is needed because a vehicle and a person may have the same id in SUMO.
   ...people.map(({ person, ...place }) => ({ who: `${person} on foot`, ...place, stands: true })),
 ];

@@ -23,7 +23,9 @@ export interface DriveResult {
     readonly meanWaitingS: number;
     /** The mean number of stops of the vehicles that departed. */
     readonly meanStops: number;
-    /** The share of vehicles that would have reached a signal during green at free-flow speed. */
+    /**
+     * The percentage of vehicles that would have reached a signal during green at free-flow speed.
+     */
     readonly arrivalsOnGreenPercent: number;
     readonly co2Kg: number;
     readonly teleports: number;
@@ -35,7 +37,7 @@ export interface DriveResult {
     readonly meanDelayS: number;
     /** The mean time that a pedestrian waited at signalised crossings. */
     readonly meanWaitingS: number;
-    /** The longest wait at a single crossing. */
+    /** The longest time that a pedestrian waited at a single crossing. */
     readonly maxWaitingS: number;
   };
   /** The longest red time that a waiting vehicle or pedestrian faced. */
@@ -51,7 +53,9 @@ export interface DriveResult {
     readonly atS: number;
     readonly leader: string;
     readonly term: number;
-    /** Set if the network was split into several districts. */
+    /**
+     * The name of the leader's district. Only set if the network was split into several districts.
+     */
     readonly district?: string;
   }[];
   /** The total time in which a district had no leader. */

@@ -29,7 +29,9 @@ export const prepareDrive = async (
   const { endS, maxDistrictSize, killNodes = [], cutLinks = [] } = options;
   const scenario = await readScenario(file, { reach: options.rootDirectory });
   if (endS !== undefined && endS <= scenario.beginS) {
-    throw new OperatorError(`--until must be after ${scenario.beginS} s, when the scenario begins`);
+    throw new OperatorError(
+      `--until must be later than the scenario's begin time of ${scenario.beginS} s`,
+    );
   }
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
@@ -44,7 +46,7 @@ export const prepareDrive = async (
   const district = soundDistrict(imported, scenario);
   const faults = readFaults({ kill: killNodes, cut: cutLinks }, district);
   if (maxDistrictSize !== undefined && faults.length > 0) {
-    throw new OperatorError('--kill and --cut are for one district: leave out --most');
+    throw new OperatorError('--kill and --cut require a single district; omit --most');
   }
   const parts =
     maxDistrictSize === undefined

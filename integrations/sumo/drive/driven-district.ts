@@ -1,4 +1,4 @@
-/** Makes the district of a SUMO scenario, as `greenwave drive` runs it. */
+/** Builds the district that `greenwave drive` runs for a SUMO scenario. */
 
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Control, DistrictFile } from '../../../protocol/district/district.ts';
@@ -21,7 +21,9 @@ export interface SignalSettings {
   readonly forecasts: boolean;
 }
 
-/** The district of a scenario, with the times and the control of this run. */
+/**
+ * Imports and validates the district of a scenario, with the given control mode and signal times.
+ */
 export const districtOf = (
   scenario: SumoScenario,
   settings: SignalSettings,
@@ -35,7 +37,7 @@ export const filedDistrict = (
 ): DistrictFile => {
   const times: TimesWanted = {
     ...(amber !== undefined && { amberS: amber }),
-    // A fixed program keeps its own, like SUMO's.
+    // Fixed-time control keeps the program's own clearance times, as SUMO does.
     ...((control === 'fixed' || clearance === 'network') && { asFiled: true }),
     ...(clearance !== 'network' &&
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
@@ -59,10 +61,10 @@ export const soundDistrict = (filed: DistrictFile, { file }: SumoScenario): Dist
   const result = checkDistrict(filed);
   if ('district' in result) return result.district;
   const problems = result.problems.map(({ path, message }) => `  ${path.join('.')}: ${message}`);
-  throw new OperatorError(`${file} makes no sound district:\n${problems.join('\n')}`);
+  throw new OperatorError(`${file} does not produce a valid district:\n${problems.join('\n')}`);
 };
 
-/** Names the network when none of its lights can be served. */
+/** Imports a network, and prefixes any `NetworkError` message with the network's file name. */
 const importRoads = (file: string, roads: SumoNetwork, times: TimesWanted) => {
   try {
     return importNetwork(roads, { name: 'driven', isNumbered: true, ...times });

@@ -1,6 +1,6 @@
 /**
- * Records the effects of injected faults on a city: who leads, how long there is no leader, and
- * where lamps flash. These figures stand beside those of the traffic.
+ * Records the effects of injected faults: leader changes, time without a leader, and flashing
+ * periods. They are reported together with the traffic statistics.
  */
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { City } from '../../../simulation/district/city.ts';
@@ -8,19 +8,22 @@ import type { City } from '../../../simulation/district/city.ts';
 export interface Leader {
   readonly leader: string;
   readonly term: number;
-  /** Where there are several. */
+  /** Name of the leader's district. Only set if the run has several districts. */
   readonly district?: string;
 }
 
-/** The effects of the faults. Instants are in seconds after the scenario's beginning. */
+/** The effects of the faults. Times are in seconds since the start of the scenario. */
 export interface CityOutcome {
-  /** The injected faults, in words. */
+  /** Descriptions of the injected faults and their repairs. */
   readonly deeds: readonly { readonly atS: number; readonly what: string }[];
-  /** Each leader, and when it was elected; the first one of a district led when the run began. */
+  /**
+   * Each leader and its election time. A district's first entry is its leader at the start of the
+   * run.
+   */
   readonly leaders: readonly ({ readonly atS: number } & Leader)[];
-  /** For how long a district had none. */
+  /** Total time during which a district had no leader. */
   readonly leaderlessS: number;
-  /** Where lamps flashed, and for how long without a break. */
+  /** The uninterrupted periods in which an intersection was flashing. */
   readonly flashing: readonly {
     readonly intersection: string;
     readonly atS: number;
@@ -29,8 +32,8 @@ export interface CityOutcome {
 }
 
 /**
- * The present leader. Of several, the one of the latest term counts: the others do not know of it
- * yet.
+ * Returns the current leader. If several nodes are in the leader state, the one with the highest
+ * term is chosen, because the others have not yet learned of that term.
  */
 export const leaderOf = (city: City): Leader | undefined =>
   city
@@ -47,12 +50,12 @@ export class FaultEffects {
   readonly #leaders: ({ atS: number } & Leader)[] = [];
   readonly #flashes: { intersection: string; atS: number; forS: number }[] = [];
   readonly #flashingSince = new Map<string, number>();
-  /** The observed districts, set when the scenario begins. */
+  /** The simulations of the observed districts. Set when the scenario starts. */
   #cities: readonly City[] = [];
   #originMs = 0;
   #leaderlessS = 0;
 
-  /** The scenario begins now, with these lamps. */
+  /** Starts recording at the start of the scenario, with the initial lamp states. */
   begin(cities: readonly City[], lamps: ReadonlyMap<string, Lamps>): void {
     this.#cities = cities;
     this.#originMs = cities[0]?.now() ?? 0;
@@ -65,7 +68,7 @@ export class FaultEffects {
     this.#deeds.push({ atS: this.#nowS(), what });
   };
 
-  /** An intersection shows these lamps from now on. */
+  /** Records a lamp change at an intersection. */
   show(intersection: string, lamps: Lamps): void {
     const [city] = this.#cities;
     if (!city) return;
@@ -78,7 +81,7 @@ export class FaultEffects {
     }
   }
 
-  /** To be called after each step, which took `stepS`. */
+  /** Records the current leaders. Call this after each simulation step, with the step length. */
   noteLeader(stepS: number): void {
     for (const city of this.#cities) {
       const now = leaderOf(city);
@@ -92,7 +95,7 @@ export class FaultEffects {
     }
   }
 
-  /** Ends the recording and returns it. */
+  /** Ends the recording and returns the recorded effects. */
   end(): CityOutcome {
     for (const [intersection, since] of this.#flashingSince) this.#flashed(intersection, since);
     return {

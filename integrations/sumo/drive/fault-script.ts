@@ -1,6 +1,6 @@
 /**
- * Parses the faults that `greenwave drive` is to inject into nodes and their links, and injects
- * them. Instants are in seconds after the scenario's beginning.
+ * Parses the node and link faults of `greenwave drive` (`--kill`, `--cut`) and injects them. Times
+ * are in seconds since the start of the scenario.
  */
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
@@ -10,21 +10,24 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { City } from '../../../simulation/district/city.ts';
 import { leaderOf } from './fault-effects.ts';
 
-/** A killed node restarts after this time unless the option gives another. In seconds. */
+/** Delay before a killed node restarts, unless `--kill` specifies an end time. */
 const RESTART_S = 10;
 
 export interface Fault {
   readonly atS: number;
-  /** Injects the fault, and reports it in words. */
+  /** Injects the fault and reports a description of it. */
   readonly act: (city: City, tell: (what: string) => void) => void;
 }
 
-/** `WHAT@SECONDS`, `WHAT@SECONDS..SECONDS` or `WHAT@SECONDS..`, which does not end. */
+/**
+ * A parsed fault argument: `TARGET@START`, `TARGET@START..END`, or `TARGET@START..` for a permanent
+ * fault.
+ */
 interface TimedTarget {
   readonly text: string;
   readonly what: string;
   readonly atS: number;
-  /** Undefined when the option gives no end. */
+  /** End time of the fault. Undefined if the argument has no `..` range. */
   readonly untilS: number | undefined;
 }
 
@@ -33,7 +36,10 @@ export interface FaultOptions {
   readonly cut: readonly string[];
 }
 
-/** All faults, in order. Throws one error that lists every mistake. */
+/**
+ * Parses all fault arguments, in order. Throws one `OperatorError` that lists every invalid
+ * argument.
+ */
 export const readFaults = ({ kill, cut }: FaultOptions, district: District): Fault[] => {
   const nodes = [...new Set(district.intersections.flatMap(nodesOf))].sort();
   const problems: string[] = [];
@@ -63,15 +69,16 @@ const parseTarget = (text: string, complain: Complain): TimedTarget | undefined 
   const untilS = dots === undefined ? undefined : to === '' ? Number.POSITIVE_INFINITY : Number(to);
   const isInOrder = untilS === undefined || untilS > atS;
   if (at > 0 && atS >= 0 && isInOrder) return { text, what: text.slice(0, at), atS, untilS };
-  complain('after @ come seconds, as in n3@600, or from when to when, as in n3@600..900');
+  complain('expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900');
   return undefined;
 };
 
-/** The nodes to kill are chosen when the fault happens, by who leads and who votes then. */
+/** Parses a `--kill` argument. `leader` and `majority` are resolved to nodes at injection time. */
 const readKill: FaultReader = ({ what, atS, untilS = atS + RESTART_S }, nodes, complain) => {
   if (![...nodes, 'leader', 'majority'].includes(what)) {
     complain(
-      `there is no node ${what}; leader is whoever leads, majority he and as many voters as make one`,
+      `unknown node ${what}; use a node id, leader (the current leader) ` +
+        'or majority (the leader and enough voters to form a majority)',
     );
     return undefined;
   }
@@ -80,7 +87,9 @@ const readKill: FaultReader = ({ what, atS, untilS = atS + RESTART_S }, nodes, c
     act: (city, tell) => {
       const victims = victimsOf(what, city);
       for (const victim of victims) city.kill(victim);
-      tell(victims.length > 0 ? `kill ${victims.join(', ')}` : `nobody to kill as ${what}`);
+      tell(
+        victims.length > 0 ? `kill ${victims.join(', ')}` : `no running node to kill for ${what}`,
+      );
       if (untilS === Number.POSITIVE_INFINITY) return;
       city.at(city.now() + (untilS - atS) * 1000, () => {
         for (const victim of victims) city.restart(victim);
@@ -105,7 +114,7 @@ const victimsOf = (what: string, city: City): string[] => {
 
 type Pair = readonly [string, string];
 
-/** The part of all links to cut. */
+/** The fraction of all links that each `--cut` keyword selects. */
 const PARTS: ReadonlyMap<string, number> = new Map([
   ['third', 1 / 3],
   ['all', 1],
@@ -116,7 +125,8 @@ const readCut: FaultReader = ({ text, what, atS, untilS }, nodes, complain) => {
   const part = PARTS.get(what);
   if (part === undefined && !pair) {
     complain(
-      `no two nodes are named so; a link is n1-n2, a third of them third, each of them all; nodes are ${nodes.join(', ')}`,
+      'unknown link; use a pair of nodes such as n1-n2, third (a third of the links) ' +
+        `or all (every link); the nodes are ${nodes.join(', ')}`,
     );
     return undefined;
   }
@@ -139,13 +149,15 @@ const readCut: FaultReader = ({ text, what, atS, untilS }, nodes, complain) => {
       if (untilS === undefined || untilS === Number.POSITIVE_INFINITY) return;
       city.at(city.now() + (untilS - atS) * 1000, () => {
         each((from, to) => city.mend(from, to));
-        tell(`mend ${cut.length} links`);
+        tell(`restore ${cut.length} links`);
       });
     },
   };
 };
 
-/** Names may contain hyphens, so the pair is looked up among the nodes. */
+/**
+ * Finds the node pair for a link name. Node ids may contain hyphens, so the name cannot be split.
+ */
 const pairIn = (what: string, nodes: readonly string[]): Pair | undefined =>
   pairsOf(nodes).find(([a, b]) => what === `${a}-${b}` || what === `${b}-${a}`);
 

@@ -1,32 +1,38 @@
 /**
- * Measures how long planning steps take, and their part of a run. It measures from outside, because
- * machines read no clock. A step is everything that the stage controller does when it receives a
- * traffic estimate: whether the green goes on, what follows it, and what is sent to the lamps.
+ * Measures the duration of planning steps and their share of a run. The measurement is external
+ * because machines cannot read a clock. A planning step is the stage controller's whole reaction to
+ * a traffic estimate: deciding whether to extend the green, choosing the next stage, and sending
+ * lamp commands.
  */
 import type { OnBus, Stopwatch } from '../../../actors/bus/bus.ts';
 import { quantile } from '../../../runtime/durations.ts';
 
-/** The duration of the planning steps. */
+/** Timing statistics of the planning steps. */
 export interface Planning {
-  /** The steps of all intersections together. */
+  /** Number of planning steps, summed over all intersections. */
   readonly steps: number;
-  /** In percent of the whole run's real time. */
+  /** Total planning time as a percentage of the run's wall-clock time. */
   readonly wallPercent: number;
   readonly medianMs: number;
   readonly p99Ms: number;
   readonly maxMs: number;
 }
 
-/** Only the stage controller handles this event, and it plans with it. */
+/**
+ * True for the event that triggers a planning step. Only the stage controller handles this event.
+ */
 const isPlanned = ({ type }: OnBus): boolean => type === 'arrivals.expected';
 
-/** One timer serves all nodes of a process, because they handle events one at a time. */
+/**
+ * Times planning steps. All nodes of a process share one instance, because they handle events
+ * sequentially.
+ */
 export class PlannerTimer implements Stopwatch {
   readonly #now: () => number;
   readonly #tookMs: number[] = [];
   #sinceMs = 0;
 
-  /** `now`: a monotonic clock in milliseconds, with a finer resolution. */
+  /** @param now - A monotonic clock in milliseconds, with sub-millisecond resolution. */
   constructor(now: () => number) {
     this.#now = now;
   }
@@ -39,7 +45,9 @@ export class PlannerTimer implements Stopwatch {
     if (isPlanned(event)) this.#tookMs.push(this.#now() - this.#sinceMs);
   }
 
-  /** The figures of a run that took `wallMs`; all are zero without a step. */
+  /**
+   * Returns the statistics for a run that took `wallMs`. All values are zero if no step was timed.
+   */
   outcome(wallMs: number): Planning {
     const took = this.#tookMs;
     const totalMs = took.reduce((sum, one) => sum + one, 0);
@@ -54,5 +62,5 @@ export class PlannerTimer implements Stopwatch {
   }
 }
 
-/** Rounds to a microsecond: a step often takes less than a tenth of a millisecond. */
+/** Rounds to three decimals, because a planning step often takes less than 0.1 ms. */
 const fine = (value: number): number => Math.round(value * 1000) / 1000;

@@ -1,6 +1,6 @@
 /**
- * Records a run for its figures and diagrams: the lamps, the arrivals, and for a limited period the
- * position of every vehicle. Instants are in milliseconds after the scenario's beginning.
+ * Records a run for its statistics and diagrams: lamp changes, arrivals and, for a limited period,
+ * the position of every vehicle. Times are in milliseconds since the start of the scenario.
  */
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -15,19 +15,19 @@ import {
 import type { Sighting } from '../../../simulation/traffic/sighting.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
-/** The positions of all vehicles at an instant. */
+/** The positions of all vehicles at one point in time. */
 export interface Moment {
   readonly ms: number;
   readonly sightings: readonly Sighting[];
 }
 
-/** How many vehicles arrived, and how many of them during green. */
+/** The number of arrivals, and the number of those that arrived on green. */
 export interface OnGreen {
   readonly arrivals: number;
   readonly onGreen: number;
 }
 
-/** The speed limit where a lane has none: that of a town. In metres a second. */
+/** Default urban speed limit, used for signal groups without a known lane. */
 const TOWN_MPS = 13.9;
 
 export class Recording {
@@ -37,7 +37,7 @@ export class Recording {
   readonly #span: Span | undefined;
   #nowMs = 0;
 
-  /** `span`: the period for which positions are recorded. */
+  /** @param span - The period in which vehicle positions are recorded. */
   constructor(district: District, roads: Pick<SumoNetwork, 'edges'>, span?: Span) {
     this.#span = span;
     this.#arrivals = new Arrivals(speedsOf(district, roads));
@@ -57,7 +57,7 @@ export class Recording {
     }
   }
 
-  /** From the beginning until now. */
+  /** The period from the start of the scenario to the latest recorded step. */
   get whole(): Span {
     return { fromMs: 0, toMs: this.#nowMs };
   }
@@ -66,7 +66,7 @@ export class Recording {
     return this.#changes.get(intersection) ?? [];
   }
 
-  /** The arrivals at these groups, as if no vehicle had been held up. */
+  /** Returns the sorted free-flow arrival times at these signal groups. */
   arrivalsAt(intersection: string, groups: readonly string[]): number[] {
     return this.#arrivals.all
       .filter((one) => one.intersection === intersection && groups.includes(one.group))
@@ -86,7 +86,7 @@ export class Recording {
     return { arrivals: arrivals.length, onGreen: onGreen.length };
   }
 
-  /** The arrivals at all signals. */
+  /** Sums the arrivals, and the arrivals on green, over all signal groups. */
   total({ intersections }: District): OnGreen {
     let [arrivals, onGreen] = [0, 0];
     for (const { id, groups } of intersections) {
@@ -103,7 +103,9 @@ export class Recording {
 export const percentOf = ({ arrivals, onGreen }: OnGreen): number =>
   arrivals > 0 ? (100 * onGreen) / arrivals : 0;
 
-/** The speed limit before a group's stop line, by its lanes. */
+/**
+ * Returns a look-up for each signal group's approach speed: the highest speed limit of its lanes.
+ */
 const speedsOf = ({ intersections }: District, { edges }: Pick<SumoNetwork, 'edges'>) => {
   const lanes = new Map(
     [...edges.values()].flatMap((edge) => edge.lanes.map(({ id, speedMps }) => [id, speedMps])),

@@ -1,6 +1,6 @@
 /**
- * Writes the signal programs of a district for a SUMO network of the same streets: to the second, and
- * with every green that has to yield as such.
+ * Converts the signal programs of a district to SUMO programs for a network of the same streets.
+ * The timing is preserved exactly, and every green that must yield is exported as permissive (`g`).
  */
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -19,12 +19,16 @@ export interface Exported {
   readonly warnings: readonly Warning[];
 }
 
-/** SUMO refuses two programs of one name: this is neither the network's nor that of `own-programs.ts`. */
+/**
+ * Id of the exported programs. SUMO rejects duplicate program ids, so it differs from the network's
+ * ids and from the id in `baseline-programs.ts`.
+ */
 const PROGRAM = 'greenwave-export';
 
 /**
- * Of several programs of an intersection, the first, which `fixed` control runs. A light whose
- * controller is among `controllers` follows its sensors instead, as far as SUMO can.
+ * Exports the first program of each intersection, which is the program that `fixed` control runs.
+ * An intersection with an entry in `controllers` gets an actuated NEMA program instead, if SUMO
+ * supports its controller.
  */
 export const exportPrograms = (
   intersections: readonly Intersection[],
@@ -39,15 +43,20 @@ export const exportPrograms = (
       const controller = controllers.get(intersection.id);
       const made = controller
         ? nemaProgram(fitted, controller, network)
-        : { reason: 'the file has no controller for it' };
+        : { reason: 'the UTDF file has no controller for this traffic light' };
       const isFitting = 'program' in made;
-      const told = isFitting ? made.remarks : [`${made.reason}: it keeps a fixed program`];
+      const told = isFitting
+        ? made.remarks
+        : [`${made.reason}; a fixed-time program is exported instead`];
       warnings.push(...told.map((message) => ({ place: light.id, message })));
       if (isFitting) return [{ id: PROGRAM, ...made.program }];
     }
     const [program] = intersection.programs ?? [];
     if (!program) {
-      warnings.push({ place: intersection.id, message: 'has no program; SUMO keeps its own' });
+      warnings.push({
+        place: intersection.id,
+        message: 'has no signal program; SUMO keeps the program from the network',
+      });
       return [];
     }
     const timetable = program.timetable ?? timetableOfSteps(intersection, program);
@@ -55,7 +64,9 @@ export const exportPrograms = (
     for (const link of parted) {
       const [{ from = '?', to = '?' } = {}] =
         light.signals.find((signal) => signal.link === link)?.movements ?? [];
-      const message = `${from} → ${to} crosses traffic, and the network does not say who yields: it is red meanwhile`;
+      const message =
+        `${from} → ${to} conflicts with another green and the network does not define which one yields; ` +
+        'it is red during the conflict';
       warnings.push({ place: light.id, message });
     }
     const { offsetS } = program;
@@ -66,7 +77,7 @@ export const exportPrograms = (
 
 const phasesOf = ({ intersection, light, heads }: FittedLight, timetable: Timetable) => {
   const links = Math.max(...light.signals.map(({ link }) => link)) + 1;
-  // Programs may have letters for signals that control nothing.
+  // A program's state string may contain unused link indices.
   const letters = Math.max(links, light.programs.at(-1)?.phases[0]?.state.length ?? 0);
   const row = Array.from({ length: letters }, (_, link) => heads.get(link));
   const phases: SumoPhase[] = [];

@@ -1,4 +1,6 @@
-/** `greenwave export --sumo`: the signal programs of a district, for a SUMO network. */
+/**
+ * Implements `greenwave export --sumo`: exports a district's signal programs for a SUMO network.
+ */
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { unreadable } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -13,13 +15,16 @@ import { programFile } from '../program-file.ts';
 import { NetworkError, readSumoNetwork } from '../sumo-network.ts';
 import { exportPrograms } from './export-programs.ts';
 
-/** Synchro’s file, from which programs with sensors are made, and its timing plan. */
+/** The Synchro UTDF file and the timing plan from which actuated programs are generated. */
 export interface SensorTiming {
   readonly file: string;
   readonly plan: string | undefined;
 }
 
-/** Throws `OperatorError` when a file cannot be read, or the network has none of the district's lights. */
+/**
+ * Returns the additional file and warnings. Throws `OperatorError` if a file cannot be read, or if
+ * the network has none of the district's traffic lights.
+ */
 export const sumoExport = async (
   { intersections }: District,
   file: string,
@@ -35,7 +40,8 @@ export const sumoExport = async (
   if (programs.length === 0) {
     const [first] = warnings;
     throw new OperatorError(
-      `${file} has no light for a program of the district (${first?.place}: ${first?.message}); name the network of the same streets`,
+      `${file} has no traffic light that matches a program of the district ` +
+        `(${first?.place}: ${first?.message}); specify a network of the same streets`,
     );
   }
   return {

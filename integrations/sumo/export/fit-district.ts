@@ -1,6 +1,7 @@
 /**
- * Fits a district to a SUMO network: which signal group each index of a light's state shows. One
- * intersection may have several lights, as where one controller serves both sides of a motorway.
+ * Matches a district to a SUMO network by assigning a signal group to each link index of each
+ * traffic light. One intersection may have several traffic lights, for example where one controller
+ * serves both sides of a motorway.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -9,17 +10,20 @@ import type { Head } from '../signal-heads.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { signalPlaces } from './signal-places.ts';
 
-/** A light of the network, and the intersection whose signals it shows. */
+/** A traffic light of the network, and the intersection that controls it. */
 export interface FittedLight {
   readonly intersection: Intersection;
   readonly light: Light;
-  /** By index; undefined for turns that no group controls, which may always go and always yield. */
+  /**
+   * Signal heads by link index. The value is undefined for an unsignalised turn, which is always
+   * permissive.
+   */
   readonly heads: ReadonlyMap<number, Head | undefined>;
 }
 
 export interface Fit {
   readonly lights: readonly FittedLight[];
-  /** What has no counterpart on the other side, by name. */
+  /** Warnings about elements that exist only in the district or only in the network. */
   readonly warnings: readonly Warning[];
 }
 
@@ -45,9 +49,9 @@ export const fitDistrict = (intersections: readonly Intersection[], network: Sum
         }
       }
     }
-    if (found.size === 0) warnings.push({ place, message: 'has no light in the network' });
+    if (found.size === 0) warnings.push({ place, message: 'has no traffic light in the network' });
     else if (missing.length > 0) {
-      warnings.push({ place, message: `the network has no way for ${missing.join(', ')}` });
+      warnings.push({ place, message: `the network has no connection for ${missing.join(', ')}` });
     }
     for (const [light, heads] of found) {
       const other = fitted.get(light.id)?.intersection.id;
@@ -55,19 +59,24 @@ export const fitDistrict = (intersections: readonly Intersection[], network: Sum
         const rest = restOf(light, heads);
         warnings.push(...rest.warnings);
         fitted.set(light.id, { intersection, light, heads: new Map([...heads, ...rest.heads]) });
-      } else warnings.push({ place, message: `light ${light.id} shows the signals of ${other}` });
+      } else
+        warnings.push({
+          place,
+          message: `traffic light ${light.id} is already assigned to ${other}`,
+        });
     }
   }
   for (const place of known.keys()) {
-    const message = 'no intersection of the district has this light; SUMO keeps its program';
+    const message =
+      'no intersection of the district matches this traffic light; SUMO keeps its program';
     if (!fitted.has(place)) warnings.push({ place, message });
   }
   return { lights: [...fitted.values()], warnings };
 };
 
 /**
- * The signals of a light that no group controls. Whoever must yield to all others needs no lamps;
- * the rest go with the traffic beside them.
+ * Assigns the links that no signal group controls. A link that yields to all its foes needs no
+ * signal head; any other link follows the signal of the adjacent traffic.
  */
 const restOf = (light: Light, heads: ReadonlyMap<number, Head>) => {
   const rest = new Map<number, Head | undefined>();
@@ -76,7 +85,7 @@ const restOf = (light: Light, heads: ReadonlyMap<number, Head>) => {
     const beside = yieldsToAll(light, signal) ? undefined : besideIt(light, signal, heads);
     rest.set(signal.link, beside);
     const [{ from = '?', to = '?' } = {}] = signal.movements;
-    const shown = beside ? `goes with ${beside.group}` : 'always yields';
+    const shown = beside ? `follows the signal of ${beside.group}` : 'always yields';
     const message = `no signal group controls ${from} → ${to}: it ${shown}`;
     warnings.push({ place: light.id, message });
   }
@@ -89,7 +98,7 @@ const yieldsToAll = ({ signals, relation }: Light, { link }: Signal): boolean =>
     return !isFoe || (mustYield && !relation(other.link, link).mustYield);
   });
 
-/** The head of the traffic from the same street, straight ahead if there is some. */
+/** Returns the signal head of a link from the same edge, preferring the straight movement. */
 const besideIt = (
   { signals }: Light,
   { movements }: Signal,

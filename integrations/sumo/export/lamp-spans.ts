@@ -1,16 +1,16 @@
-/** Follows the lamps of an intersection through the cycle of its program. */
+/** Splits the cycle of a timetable into intervals with constant lamp states. */
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Timetable } from '../../../protocol/district/district.ts';
 import { runsOf } from '../../../protocol/district/timetable.ts';
 
-/** A part of the cycle in which no lamp changes. */
+/** An interval of the cycle in which no lamp changes. */
 export interface LampSpan {
   readonly durationS: number;
-  /** Groups that are left out have red. */
+  /** The lamp state of each signal group. Omitted groups are red. */
   readonly lamps: Lamps;
 }
 
-/** In whole milliseconds, as all times here. */
+/** An interval in which a signal group shows one lamp state. Times are whole milliseconds. */
 interface Lit {
   readonly group: string;
   readonly lamp: Lamp;
@@ -18,7 +18,10 @@ interface Lit {
   readonly untilMs: number;
 }
 
-/** From the start of the program; the durations add up to the cycle. */
+/**
+ * Returns the intervals in order from the start of the program. Their durations add up to the
+ * cycle.
+ */
 export const lampSpans = (groups: readonly Group[], timetable: Timetable): LampSpan[] => {
   const cycleMs = ms(timetable.cycleS);
   const lit = groups.flatMap((group) => litBy(group, timetable));

@@ -1,6 +1,6 @@
 /**
- * Writes the timing of a controller with sensors as a program of SUMO’s type NEMA
- * (https://sumo.dlr.de/docs/Simulation/NEMA.html), which ends greens by gaps as the controller does.
+ * Converts the timing of an actuated controller to a SUMO program of type NEMA
+ * (https://sumo.dlr.de/docs/Simulation/NEMA.html), whose greens gap out like the controller's.
  */
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 import { lampsOf } from '../../synchro/signal-groups.ts';
@@ -10,35 +10,37 @@ import type { FittedLight } from './fit-district.ts';
 import { IN_SIDE_MAX, type Misfit, type Side, sidesOf } from './nema-rings.ts';
 import { phaseStates } from './phase-states.ts';
 
-/** The values of `Recall`; 0 is none. */
+/** Values of the UTDF `Recall` field; 0 means no recall. */
 const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
 
 export interface NemaProgram {
   readonly program: Omit<SumoProgram, 'id'>;
-  /** In what it differs from the controller. */
+  /** Warnings about differences between the program and the controller. */
   readonly remarks: readonly string[];
 }
 
-/** The program of a light; or why SUMO cannot run it. */
+/**
+ * Returns the NEMA program for a traffic light, or the reason why SUMO cannot run its controller.
+ */
 export const nemaProgram = (
   fitted: FittedLight,
   controller: ActuatedController,
   network: Pick<SumoNetwork, 'edges'>,
 ): NemaProgram | Misfit => {
   const { isPretimed, isCoordinated, phases, nodes } = controller;
-  if (isPretimed) return { reason: 'its controller has no sensors' };
-  if (nodes.length > 1) return { reason: 'its controller also serves another light' };
+  if (isPretimed) return { reason: 'the controller is pretimed' };
+  if (nodes.length > 1) return { reason: 'the controller also operates another traffic light' };
   const sides = sidesOf(controller);
   if ('reason' in sides) return sides;
   const lamps = lampsOf(controller);
   const isKnown = (id: string) => lamps.some(({ group }) => group.id === id);
   const stranger = [...fitted.heads.values()].find((head) => head && !isKnown(head.group));
-  if (stranger) return { reason: `the file has no signal group ${stranger.group}` };
+  if (stranger) return { reason: `the UTDF file has no signal group ${stranger.group}` };
   const redS = redsOf(sides);
   const greenS = (phase: ActuatedPhase) =>
     rounded(phase.splitS - phase.amberS - (redS.get(phase.number) ?? 0));
   const endless = phases.find(({ gapS }) => gapS === undefined);
-  if (endless) return { reason: `phase ${endless.number} has no VehExt in the file` };
+  if (endless) return { reason: `phase ${endless.number} has no VehExt in the UTDF file` };
   const short = phases.find((phase) => greenS(phase) < phase.minGreenS);
   if (short) return { reason: `the minimum green of phase ${short.number} exceeds its split` };
   const { states, unseen } = phaseStates(fitted, phases, lamps);
@@ -58,7 +60,7 @@ export const nemaProgram = (
         durationS: maxS,
         state,
         maxS,
-        // SUMO warns of a phase without sensors, unless it has a fixed length.
+        // SUMO warns about a phase without detectors unless the phase has a fixed duration.
         minS: state.includes('G') ? minGreenS : maxS,
         nema: { name: `${number}`, yellowS, redS: redS.get(number) ?? 0, gapS },
       };
@@ -74,16 +76,17 @@ const remarksOn = (
   const longer = phases.flatMap(({ number, redClearanceS }) => {
     const moreS = rounded((redS.get(number) ?? 0) - redClearanceS);
     if (moreS <= 0) return [];
-    return `phase ${number} turns red ${moreS} s earlier, to cross the barrier with its neighbour`;
+    return `phase ${number} turns red ${moreS} s earlier, to cross the barrier together with the other ring`;
   });
   const shrinking = phases.filter((phase) => phase.isGapReduced).map(({ number }) => number);
-  const gaps = `the gaps of phases ${shrinking.join(', ')} do not shrink while others wait`;
+  const gaps = `gap reduction is not exported for phases ${shrinking.join(', ')}`;
   return [...longer, ...(shrinking.length > 0 ? [gaps] : [])];
 };
 
 /**
- * The red after the amber of each phase. Phases that end at a barrier together get equal changes:
- * SUMO 1.15 never crosses it otherwise (https://github.com/eclipse-sumo/sumo/issues/12989).
+ * Returns the red clearance of each phase. Phases that end at the same barrier get equal change
+ * intervals, because SUMO 1.15 otherwise never crosses the barrier
+ * (https://github.com/eclipse-sumo/sumo/issues/12989).
  */
 const redsOf = (sides: readonly Side[]): Map<number, number> => {
   const reds = new Map(
@@ -116,13 +119,16 @@ const ringSettings = (
   ];
 };
 
-/** SUMO finds the barrier by the place in the ring. */
+/** Pads a ring's phase list with 0, because SUMO locates the barrier by position in the ring. */
 const padded = (ring: Side[0]): number[] => {
   const numbers = ring.map(({ number }) => number);
   return numbers.length < IN_SIDE_MAX ? [0, ...numbers] : numbers;
 };
 
-/** `unseen`: phases that some of their traffic cannot call. They are called in every cycle. */
+/**
+ * Returns the recall parameters. Phases with an undetected lane (`unseen`) get minimum recall, so
+ * that they are served in every cycle.
+ */
 const recallSettings = (
   { phases, referencePhases }: ActuatedController,
   unseen: readonly number[],
@@ -134,12 +140,15 @@ const recallSettings = (
   return [
     ['minRecall', listed([...least].sort((a, b) => a - b))],
     ['maxRecall', listed(having(RECALL.maximum))],
-    // SUMO has one setting for all phases.
+    // SUMO has a single force-off setting for all phases.
     ['fixForceOff', `${others.every((phase) => phase.isForcedOffByClock)}`],
   ];
 };
 
-/** SUMO ends with an error if a sensor is longer than its lane. */
+/**
+ * Returns the detector lengths, limited to the shortest lane. SUMO exits with an error if a
+ * detector is longer than its lane.
+ */
 const sensorSettings = (
   { light }: FittedLight,
   { sensorsM }: ActuatedController,
@@ -155,7 +164,9 @@ const sensorSettings = (
   ];
 };
 
-/** SUMO counts a cycle from the beginning of the coordinated phase that comes first. */
+/**
+ * Computes the program offset. SUMO's cycle starts at the beginning of the first coordinated phase.
+ */
 const offsetOf = (side: Side, { offsetS, cycleS }: ActuatedController): number => {
   const begins = side.flatMap((ring) => {
     const phase = ring.at(-1);

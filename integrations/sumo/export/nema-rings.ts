@@ -1,14 +1,15 @@
 /**
- * Fits the rings and barriers of a controller into those of SUMO, which has two rings, and in each two
- * phases on either side of one barrier. Its coordinated phases are the last ones before it.
+ * Maps a controller's ring-and-barrier structure to SUMO's NEMA model, which has two rings with up
+ * to two phases each on either side of the barrier. SUMO's coordinated phases are the last phases
+ * before a barrier.
  */
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 
 type Ring = readonly ActuatedPhase[];
-/** The phases of both rings between two barriers. Where one ring has none, both have the same. */
+/** The phases of both rings between two barriers. An empty ring repeats the other ring's phases. */
 export type Side = readonly [Ring, Ring];
 
-/** Why a controller has no counterpart in SUMO. */
+/** The reason why SUMO cannot run a controller. */
 export interface Misfit {
   readonly reason: string;
 }
@@ -16,7 +17,7 @@ export interface Misfit {
 const NUMBER_MAX = 9;
 export const IN_SIDE_MAX = 2;
 
-/** The side of the coordinated phases first. */
+/** Returns the two barrier groups, starting with the one that contains the coordinated phases. */
 export const sidesOf = (controller: ActuatedController): readonly [Side, Side] | Misfit => {
   const { phases, isCoordinated, referencePhases } = controller;
   const isReference = ({ number }: ActuatedPhase) => referencePhases.includes(number);
@@ -31,12 +32,20 @@ export const sidesOf = (controller: ActuatedController): readonly [Side, Side] |
   const sides = rings.length === 1 ? parted(filed.flat(2), isReference) : filed.map(withBothRings);
   const [one, other] = sides;
   const high = phases.find(({ number }) => number > NUMBER_MAX);
-  if (high) return { reason: `SUMO’s phases have one digit, and it has a phase ${high.number}` };
-  if (rings.length > 2) return { reason: `SUMO has two rings, and it has ${rings.length}` };
-  if (sides.length > 2) return { reason: `SUMO has two barriers, and it has ${sides.length}` };
-  if (!one || !other) return { reason: 'it has phases on one side of a barrier alone' };
+  if (high)
+    return {
+      reason: `SUMO supports only single-digit phase numbers, but the controller has phase ${high.number}`,
+    };
+  if (rings.length > 2)
+    return { reason: `SUMO supports two rings, but the controller has ${rings.length}` };
+  if (sides.length > 2)
+    return { reason: `SUMO supports two barriers, but the controller has ${sides.length}` };
+  if (!one || !other)
+    return { reason: 'the controller has phases on only one side of the barrier' };
   if ([one, other].flat().some(({ length }) => length > IN_SIDE_MAX)) {
-    return { reason: 'SUMO has two phases of a ring between barriers, and it has more' };
+    return {
+      reason: 'SUMO supports two phases per ring between barriers, but the controller has more',
+    };
   }
   if (!isCoordinated) return [one, other];
   const [first, second] = other.flat().some(isReference) ? [other, one] : [one, other];
@@ -46,12 +55,16 @@ export const sidesOf = (controller: ActuatedController): readonly [Side, Side] |
   });
   return follower
     ? {
-        reason: `SUMO coordinates the last phases before a barrier, and phase ${follower.number} follows one`,
+        reason:
+          'SUMO requires coordinated phases to end at a barrier, ' +
+          `but phase ${follower.number} follows a coordinated phase`,
       }
     : [first, second];
 };
 
-/** Nothing runs beside a single ring, so its barriers may stand anywhere. */
+/**
+ * Splits a single ring into two barrier groups. It has no concurrent phases, so any split is valid.
+ */
 const parted = (ring: Ring, isReference: (phase: ActuatedPhase) => boolean): Side[] => {
   const from = Math.max(0, ring.findIndex(isReference));
   const [first, ...others] = [...ring.slice(from), ...ring.slice(0, from)];

@@ -1,6 +1,6 @@
 /**
- * What the signals of a light show in each phase of its controller. SUMO lights the greens of both
- * rings together, so whoever must yield in any pair of phases does so in both.
+ * Computes the SUMO state string of each controller phase. SUMO combines the greens of both rings,
+ * so a link that must yield in any pair of concurrent phases is permissive in both.
  */
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
 import { type Lamps, runTogether } from '../../synchro/signal-groups.ts';
@@ -8,11 +8,11 @@ import type { FittedLight } from './fit-district.ts';
 import { withRightOfWay } from './right-of-way.ts';
 
 export interface PhaseStates {
-  /** By the number of the phase. */
+  /** State strings by phase number. */
   readonly states: ReadonlyMap<number, string>;
   /**
-   * Phases with a lane on which all yield. SUMO’s sensors see lanes with a protected green alone, so
-   * who waits there cannot call.
+   * Phases that serve a lane with only permissive greens. SUMO detects vehicles only on lanes with
+   * a protected green, so vehicles on such a lane cannot place a call.
    */
   readonly unseen: readonly number[];
 }
@@ -30,7 +30,7 @@ export const phaseStates = (
   const letterOf = (link: number, phase: number): string => {
     if (!heads.has(link)) return 'r';
     const head = heads.get(link);
-    // Turns that no group controls always yield.
+    // Turns without a signal group always yield.
     if (!head) return 'g';
     const { protectedBy = [], permittedBy = [] } = groups.get(head.group) ?? {};
     if (protectedBy.includes(phase)) return 'G';
@@ -48,7 +48,8 @@ export const phaseStates = (
       .filter((other) => runTogether(one, other))
       .map((other) => [one, other].map(({ number }) => states.get(number) ?? [])),
   );
-  // A signal that yields in one pair may be the one that others wait for in the next.
+  // Repeat until no state changes, because making a link permissive in one pair of phases can
+  // affect another pair.
   while (pairs.map((pair) => settle(light, pair)).includes(true));
   const lanesOf = (link: number) =>
     light.signals
@@ -69,7 +70,10 @@ export const phaseStates = (
   return { states: new Map([...states].map(([n, state]) => [n, state.join('')])), unseen };
 };
 
-/** Gives two phases that run together their right of way. Returns whether a letter has changed. */
+/**
+ * Resolves the right of way between two concurrent phases, in place. Returns true if a state
+ * changed.
+ */
 const settle = (light: FittedLight['light'], pair: readonly string[][]): boolean => {
   const together = (pair[0] ?? []).map((letter, link) => {
     const shown = [letter, pair[1]?.[link] ?? 'r'];

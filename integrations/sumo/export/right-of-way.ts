@@ -1,16 +1,19 @@
 /**
- * Gives each green of a SUMO state its right of way. `G` drives on without a look, so of two signals
- * whose ways cross, one has to yield with `g`, and the network must know of that duty: SUMO obeys a
- * `g` only where the junction's matrix says so.
+ * Resolves the right of way between the greens of a SUMO state string. A vehicle with `G` never
+ * yields, so one of two foe links must have `g`. That link must also be required to yield by the
+ * junction's right-of-way matrix, because `g` has no effect otherwise.
  */
 import type { Light } from '../import/lights.ts';
 
-/** Who has to yield first where both could: U-turns, left turns, right turns, then the rest. */
+/**
+ * SUMO directions in the order in which they yield if both links could: U-turn, left, right,
+ * straight.
+ */
 const YIELDING = 'tlLrRs';
 
 export interface Judged {
   readonly state: string;
-  /** Signals that have red in the state, because right of way cannot be settled for them. */
+  /** Link indices that were set to red because their right of way cannot be resolved. */
   readonly parted: readonly number[];
 }
 
@@ -39,7 +42,7 @@ export const withRightOfWay = (light: Light, letters: readonly string[]): Judged
   for (const [a, b] of foes) {
     const [first = a] = inOrder([a, b]);
     const yielding = [mustYield(a, b) && shown[a] === 'g', mustYield(b, a) && shown[b] === 'g'];
-    // Nobody would yield, or each would wait for the other, which SUMO refuses.
+    // Either neither link yields, or each yields to the other, which SUMO rejects.
     if (isLit(a) && isLit(b) && yielding[0] === yielding[1]) {
       shown[first] = 'r';
       parted.push(first);

@@ -1,9 +1,10 @@
 /**
- * Finds which signals of a SUMO network a movement of a district file has.
+ * Finds the signalised links of a SUMO network that correspond to a movement in a district file.
  *
- * Districts that were imported from a SUMO network name its lanes. Those of Synchro name the nodes
- * before and after an intersection; a network of the same streets has them as junctions, perhaps with
- * others between them where turning lanes begin.
+ * A district imported from a SUMO network identifies movements by lane id. A district imported from
+ * Synchro identifies them by the upstream and downstream nodes of the intersection. In a network of
+ * the same streets these nodes are junctions, possibly with further junctions between them where
+ * turn bays begin.
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import type { SumoConnection, SumoNetwork } from '../sumo-network.ts';
@@ -11,12 +12,15 @@ import type { SumoConnection, SumoNetwork } from '../sumo-network.ts';
 export type Movement = NonNullable<Group['movements']>[number];
 type Signal = NonNullable<SumoConnection['signal']>;
 
-/** The nodes of an arm, as `import-synchro.ts` writes them: `12.N-15`. */
+/**
+ * Matches the node ids in the name of an intersection leg, as `import-synchro.ts` writes it:
+ * `12.N-15`.
+ */
 const ARM = /^(.+)\.[NESW]{1,2}-(.+)$/;
-/** How many junctions may lie between two nodes of the file. */
+/** Maximum number of junctions between two Synchro nodes. */
 const BETWEEN_MAX = 16;
 
-/** Returns a function that gives the signals of a movement: one for each of its lanes. */
+/** Returns a function that finds the signalised links of a movement, one per lane. */
 export const signalPlaces = (network: SumoNetwork): ((movement: Movement) => Signal[]) => {
   const byLanes = new Map<string, Signal[]>();
   const byJunction = new Map<string, SumoConnection[]>();
@@ -34,13 +38,17 @@ export const signalPlaces = (network: SumoNetwork): ((movement: Movement) => Sig
     const [, , target = ''] = ARM.exec(to) ?? [];
     const ways = (byJunction.get(node) ?? []).filter((one) => before(one.from).includes(source));
     const exits = ways.filter((one) => after(one.to).includes(target));
-    // Where a part was cut out of a city, streets end before the next node.
+    // In a network that was cropped from a larger one, an edge may end before the next Synchro
+    // node.
     const cut = ways.filter((one) => isEnd(one.to) && one.direction.toLowerCase() === direction);
     return (exits.length > 0 ? exits : cut).flatMap(({ signal }) => signal ?? []);
   };
 };
 
-/** The junctions along the only way to an edge, and along the only way on, from the nearest. */
+/**
+ * Returns functions that list the junctions upstream and downstream of an edge, nearest first, as
+ * far as the path does not branch.
+ */
 const neighboursIn = ({ edges, connections }: SumoNetwork) => {
   const into = new Map<string, string[]>();
   const onward = new Map<string, string[]>();

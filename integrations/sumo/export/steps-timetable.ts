@@ -1,11 +1,12 @@
-/** Makes a timetable of a program that has none: of its stages, one after the other. */
+/** Builds a timetable for a program that has none, by running its stages in sequence. */
 import type { Intersection, Program, Timetable } from '../../../protocol/district/district.ts';
 
 type Greens = Timetable['greens'];
 
 /**
- * A group that the next stage lights as well stays green in between. Without a split, a stage ends
- * when the longest amber and clearance of its groups are over.
+ * Builds the timetable. A signal group that is also green in the next stage stays green during the
+ * transition. A stage without a split ends after the longest amber plus red clearance of the groups
+ * whose green ends.
  */
 export const timetableOfSteps = (
   { groups, stages }: Pick<Intersection, 'groups' | 'stages'>,

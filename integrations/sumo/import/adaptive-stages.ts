@@ -1,14 +1,15 @@
 /**
- * Makes stages for adaptive control, which chooses its stages freely. Computed programs light few
- * movements at a time: two left turns, for example, with red for everybody who could drive beside
- * them. A stage made here lights as many groups as fit together.
+ * Generates additional stages for adaptive control, which selects stages in any order.
+ * Automatically generated programs serve few movements at a time: for example two left turns, with
+ * red for all compatible movements. A stage generated here contains as many compatible signal
+ * groups as possible.
  *
- * Pedestrians get no green that the program does not give them, because a change takes as long as
- * they need to cross.
+ * Pedestrian greens are never added to a stage, because they lengthen the transition by the
+ * crossing time.
  *
- * *Not taken:* stages around two movements that fit together but come from streets that cross. Where
- * everything is full, they are chosen often and serve a street on one side only: in arterial4x4 the
- * mean delay was 840 s with them and is 590 s without.
+ * Rejected alternative: stages built around two compatible movements from crossing streets. In
+ * saturated traffic they are selected often and serve only one direction of a street: in
+ * arterial4x4 the mean delay was 840 s with them and is 590 s without.
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
@@ -17,15 +18,19 @@ import { approachOf } from './approach-names.ts';
 import type { SignalGroup } from './signal-groups.ts';
 import { type GroupedLight, isDark, isShared } from './stages.ts';
 
-/** The groups of a stage; `true` means permissive. */
+/** The green signal groups of a stage; `true` means permissive. */
 type Lit = Map<string, boolean>;
 
-/** Approaches whose directions differ by up to this much, or are opposite to within it, are one street. */
+/**
+ * Two approaches belong to the same street if their bearings are equal or opposite within this
+ * angle.
+ */
 const ONE_STREET_DEGREES = 45;
 
 /**
- * Every stage with all groups that fit beside it, and as few more as give each pair of groups of one
- * street that do not conflict a common protected green. Stages that exist already are left out.
+ * Extends every stage with all compatible signal groups, and adds stages until each non-conflicting
+ * pair of groups on the same street shares a protected green. Duplicates of existing stages are
+ * omitted.
  */
 export const adaptiveStages = (
   { light, groups, pairs }: GroupedLight,
@@ -67,7 +72,7 @@ export const adaptiveStages = (
   });
 };
 
-/** The directions from which the traffic of a group comes. */
+/** Returns the bearings from which a signal group's traffic approaches. */
 const bearingsOf = (
   { signals }: SignalGroup,
   { position }: GroupedLight['light'],

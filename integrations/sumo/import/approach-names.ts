@@ -1,22 +1,26 @@
 /**
- * Names the approaches of an intersection by the direction from which their traffic comes: N, E, S
- * and W where those are distinct, else the eight points of the compass, else with a number.
- * Engineers at the kerb then find the lamp `N-l` without a drawing, which they could not by the
- * edge ids of an imported network.
+ * Names the approaches of an intersection after the direction that their traffic comes from: N, E,
+ * S and W if these are unique, otherwise the eight compass points, numbered if necessary. A field
+ * engineer can then find signal `N-l` without a drawing, which is not possible with the edge ids of
+ * an imported network.
  */
 import { COMPASS, numbered } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoEdge } from '../sumo-network.ts';
 
 export interface Approach {
   readonly edge: string;
-  /** The direction from which the traffic comes, clockwise from north, in degrees. */
+  /** The direction that the traffic comes from, in degrees clockwise from north. */
   readonly bearing: number;
 }
 
-/** The direction is taken this far before the stop line, so that the last bend does not mislead. */
+/**
+ * The bearing is measured from this distance upstream, so that a final bend does not distort it.
+ */
 const LOOK_BACK_M = 25;
 
-/** The approach along an edge, seen from the stop line; from `centre` if the edge has no shape. */
+/**
+ * Computes the approach bearing of an edge from its stop line, or from `centre` if it has no shape.
+ */
 export const approachOf = (edge: SumoEdge, centre: Point): Approach => {
   const shape = edge.lanes[0]?.shape ?? [];
   const stop = shape.at(-1) ?? centre;
@@ -25,10 +29,10 @@ export const approachOf = (edge: SumoEdge, centre: Point): Approach => {
   return { edge: edge.id, bearing: bearing(stop, far) };
 };
 
-/** The point of the compass at which `to` lies from `from`. */
+/** Returns the compass point of `to` as seen from `from`. */
 export const compassPoint = (from: Point, to: Point): string => point(bearing(from, to), 8);
 
-/** A unique name for each approach, by its edge. */
+/** Returns a unique name for each approach, keyed by edge id. */
 export const approachNames = (approaches: readonly Approach[]): Map<string, string> => {
   const sorted = [...approaches].sort(
     (a, b) => a.bearing - b.bearing || (a.edge < b.edge ? -1 : Number(a.edge > b.edge)),

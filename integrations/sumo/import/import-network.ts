@@ -1,9 +1,9 @@
 /**
- * Makes a district of a SUMO network: one intersection for each traffic light, with signal groups,
- * conflicts, stages and programs, and the links between them. It is a pure function, so that
- * commands, tests and the page get the same district from the same network.
+ * Converts a SUMO network to a district: one intersection per traffic light, with signal groups,
+ * conflicts, stages and programs, plus the links between intersections. The conversion is a pure
+ * function, so commands, tests and the web UI get the same district from the same network.
  *
- * The district has no plans: a network's programs seldom share a cycle, and where they do,
+ * The district has no plans. A network's programs rarely share a cycle length, and where they do,
  * coordination computes a better plan. The programs are kept for comparison.
  */
 import {
@@ -33,17 +33,20 @@ import { courseOf, filedTimesOf, withTimetable } from './timetable.ts';
 
 export interface ImportOptions extends TimesWanted, Named {
   /**
-   * Whether signal groups get the numbers of the network: NEMA phases, or else places in the state of
-   * the light, from 1. They are for files, not for nodes.
+   * Whether signal groups are numbered as in the network: by NEMA phase, or else by link index
+   * starting at 1. The numbers are used in files, not by nodes.
    */
   readonly isNumbered?: boolean;
-  /** How many traffic lights the network may have. Default: as many as a district. */
+  /** Maximum number of traffic lights in the network. Default: the limit for one district. */
   readonly lightsMax?: number;
 }
 
 const ID_CHARACTERS_MAX = 200;
 
-/** The district of a network. Throws `NetworkError` when it has no traffic light to serve. */
+/**
+ * Converts a network to a district. Throws `NetworkError` if it has no usable traffic light, or too
+ * many.
+ */
 export const importNetwork = (network: SumoNetwork, options: ImportOptions): Import => {
   const { lights, warnings } = lightsOf(network);
   if (lights.length === 0) throw new NetworkError(noLight(warnings));
@@ -52,7 +55,8 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   if (lights.length > lightsMax) {
     const whole = lightsMax === INTERSECTIONS_MAX ? 'district' : 'city';
     throw new NetworkError(
-      `it has ${lights.length} traffic lights, and a ${whole} has at most ${lightsMax}; cut out a part (netconvert --keep-edges.in-boundary)`,
+      `the network has ${lights.length} traffic lights, but a ${whole} may have at most ${lightsMax}; ` +
+        'crop it with netconvert --keep-edges.in-boundary',
     );
   }
   const ids = plainIds(lights.map(({ id }) => id));
@@ -60,7 +64,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   const roads = { edges: network.edges, lanes: lanesIn(network) };
   const intersections = lights.map((light, k) => {
     const id = ids[k] ?? light.id;
-    if (id !== light.id) warnings.push({ place: light.id, message: `is called ${id}` });
+    if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
     const made = intersectionOf(light, roads, options);
     served.push({ id, light: light.id, groups: made.groups });
     warnings.push(...made.warnings);
@@ -87,8 +91,8 @@ const numberedGroup = ({ id, kind, ...rest }: Group, number: number | undefined)
 
 const noLight = ([first, ...others]: readonly Warning[]): string => {
   if (!first) return 'no traffic light controls a movement';
-  const more = others.length > 0 ? ` (and ${others.length} more like it)` : '';
-  return `no traffic light can be served: ${first.place} ${first.message}${more}`;
+  const more = others.length > 0 ? ` (and ${others.length} more warnings)` : '';
+  return `no traffic light can be imported: ${first.place} ${first.message}${more}`;
 };
 
 interface Made {
@@ -97,12 +101,12 @@ interface Made {
   readonly warnings: readonly Warning[];
 }
 
-/** The lanes of streets by id, with their place in the network. */
-type RoadLanes = ReadonlyMap<string, SumoLane & { readonly place: number }>;
+/** The lanes of normal edges by id, each with its index in the network file. */
+type RoadLanes = ReadonlyMap<string, SumoLane & { readonly index: number }>;
 
 const lanesIn = ({ edges }: SumoNetwork): RoadLanes => {
   const lanes = [...edges.values()].filter(({ use }) => use === 'normal').flatMap((e) => e.lanes);
-  return new Map(lanes.map((lane, place) => [lane.id, { ...lane, place }]));
+  return new Map(lanes.map((lane, index) => [lane.id, { ...lane, index }]));
 };
 
 interface Roads {
@@ -135,7 +139,8 @@ const intersectionOf = (light: Light, roads: Roads, wanted: TimesWanted): Made =
   );
   const { groups } = run;
   const lanes = lanesOf(groups, roads.lanes);
-  // Who may yield during a change alone does not do so for a whole stage.
+  // Ignore transition phases: a group that is permissive only in a transition must not be
+  // permissive for a whole stage.
   const lasting = pairGroups(light, signalGroups, stagePhases(phases));
   const adaptive = adaptiveStages(
     { light, groups: signalGroups, pairs: lasting },
@@ -160,7 +165,7 @@ const intersectionOf = (light: Light, roads: Roads, wanted: TimesWanted): Made =
   };
 };
 
-/** The lanes from which vehicles come, which sensors watch. */
+/** Returns the incoming vehicle lanes, which the sensors monitor. */
 const lanesOf = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
   const movements = groups.flatMap((group) => group.movements ?? []);
   const ids = new Set(movements.map(({ from }) => from));
@@ -168,7 +173,7 @@ const lanesOf = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
   return [...ids]
     .flatMap((id) => roads.get(id) ?? [])
     .filter(({ kind }) => kind !== 'pedestrian')
-    .sort((a, b) => a.place - b.place)
+    .sort((a, b) => a.index - b.index)
     .map(({ id, speedMps, lengthM }) => {
       const approach = streetOf(id);
       const isInside = entered.has(approach);
@@ -194,7 +199,7 @@ const plain = (id: string): string =>
     .replaceAll(/[\s/\\\p{Cc}]+/gu, '_')
     .replace(/^(__proto__|\.\.?)$/, '_') || '_';
 
-/** Unique ids without forbidden characters, equal to SUMO’s wherever possible. */
+/** Returns unique ids without forbidden characters. SUMO's ids are kept wherever possible. */
 const plainIds = (ids: readonly string[]): string[] => {
   const taken = new Set<string>();
   return ids.map((id) => {

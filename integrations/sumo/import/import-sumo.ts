@@ -20,11 +20,11 @@ import { isStreetMap, networkOfStreetMap } from './street-map.ts';
 export interface SumoImportOptions {
   /** The name of the district. Default: the file name without its extension. */
   readonly name?: string | undefined;
-  /** The amber time for vehicles, from 0.1 to 600. Default: the network's. */
+  /** The amber time for vehicles, from 0.1 to 600 s. Default: the value in the network. */
   readonly amberS?: number | undefined;
-  /** The red clearance time, from 0 to 60. Default: the network's. */
+  /** The red clearance time, from 0 to 60 s. Default: the value in the network. */
   readonly redClearanceS?: number | undefined;
-  /** The minimum green time, from 0.1 to 600. Default: the network's, at most 5. */
+  /** The minimum green time, from 0.1 to 600 s. Default: the value in the network, at most 5 s. */
   readonly minGreenS?: number | undefined;
   /**
    * Keeps the clearance times of the network's programs, even where pedestrians need longer to
@@ -35,7 +35,7 @@ export interface SumoImportOptions {
   readonly rootDirectory?: string | undefined;
 }
 
-/** The valid signal times of an import, in seconds. */
+/** The valid ranges of the signal time options of an import, in seconds. */
 export const IMPORT_RANGES = {
   amberS: { min: 0.1, max: 600 },
   redClearanceS: { min: 0, max: 60 },

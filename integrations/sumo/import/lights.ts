@@ -1,12 +1,12 @@
 /**
- * Reads the traffic lights of a SUMO network: what each signal index controls, and which indices
- * conflict.
+ * Extracts the traffic lights of a SUMO network: the connections that each link index controls, and
+ * the conflicts between link indices.
  *
- * SUMO lists foes by junction, and numbers a junction's movements by their incoming lanes, not by
- * signal index. One light may control several junctions; movements of different junctions are no
- * foes, because no junction's matrix lists them. One index may control several movements; what
- * holds for two indices must then hold for all their movements, so that every doubt ends in a
- * conflict.
+ * SUMO lists foes per junction, and numbers a junction's connections by incoming lane, not by link
+ * index. One traffic light may control several junctions; connections of different junctions are
+ * never foes, because no right-of-way matrix relates them. One link index may control several
+ * connections. A relation between two indices must then hold for all their connections, so any
+ * ambiguity is treated as a conflict.
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -14,36 +14,41 @@ import { withoutRings } from '../nema.ts';
 import { inOrder, mergePrograms, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
 
-/** What one index of a light's state controls. */
+/** One link index of a traffic light, and the connections that it controls. */
 export interface Signal {
   readonly link: number;
   readonly kind: Group['kind'];
   readonly movements: readonly SumoConnection[];
 }
 
-/** The relation between two signal indices. */
+/** The relation between two link indices. */
 export interface Relation {
-  /** Some of their movements cross, or merge from different edges. */
+  /** True if some connections of the two links cross, or merge from different edges. */
   readonly isFoe: boolean;
-  /** Some of their movements leave one edge and end in one edge. */
+  /**
+   * True if some foe connections of the two links share both their source edge and their target
+   * edge.
+   */
   readonly isMerge: boolean;
-  /** Wherever they are foes, the first must yield to the second. */
+  /** True if the first link must yield to the second wherever they are foes. */
   readonly mustYield: boolean;
-  /** Wherever they are foes, those who turn must yield to those who walk, or the reverse. */
+  /**
+   * True if every conflict of the two links involves pedestrians and has a defined right of way.
+   */
   readonly isSettled: boolean;
 }
 
 export interface Light {
   readonly id: string;
-  /** The centre of its junctions. */
+  /** The centroid of the junctions that the traffic light controls. */
   readonly position: Point;
   readonly signals: readonly Signal[];
   readonly programs: readonly SumoProgram[];
-  /** The relation of signal index `a` to `b`, which may be the same index. */
+  /** Returns the relation of link index `a` to link index `b`, which may be equal to `a`. */
   relation(a: number, b: number): Relation;
 }
 
-/** Every traffic light that controls something, in the order of the file. */
+/** Returns every traffic light that controls at least one connection, in file order. */
 export const lightsOf = (network: SumoNetwork): { lights: Light[]; warnings: Warning[] } => {
   const drafts = new Map<string, Draft>();
   for (const program of mergePrograms(network.programs)) {
@@ -55,12 +60,12 @@ export const lightsOf = (network: SumoNetwork): { lights: Light[]; warnings: War
   for (const [id, { programs }] of drafts) {
     const { waut, atS } = programs.at(-1)?.switched ?? {};
     if (waut === undefined) continue;
-    const message = `WAUT ${waut} switches its program at ${atS} s, which is not followed`;
+    const message = `WAUT ${waut} switches the program at ${atS} s; this switch is ignored`;
     warnings.push({ place: id, message });
   }
   for (const light of new Set(network.connections.map(({ signal }) => signal?.light))) {
     if (light !== undefined && !drafts.has(light)) {
-      warnings.push({ place: light, message: 'has no road signals’ program; it is left out' });
+      warnings.push({ place: light, message: 'has no program for road traffic and is skipped' });
     }
   }
   for (const connection of network.connections) {
@@ -70,19 +75,19 @@ export const lightsOf = (network: SumoNetwork): { lights: Light[]; warnings: War
   const order = matrixOrder(network);
   const unknown = new Map<string, string>();
   for (const junction of network.junctions) {
-    // SUMO makes small junctions inside others where turns wait; they have no matrix.
+    // Internal junctions, where turning vehicles wait, have no right-of-way matrix.
     if (junction.type === 'internal') continue;
     const rows = order(junction);
-    for (const { id, why } of addJunction(drafts, { junction, rows, network }))
-      unknown.set(id, why);
+    for (const { id, reason } of addJunction(drafts, { junction, rows, network }))
+      unknown.set(id, reason);
   }
   const lights: Light[] = [];
   for (const [id, draft] of drafts) {
-    const why = unknown.get(id);
-    if (why !== undefined)
-      warnings.push({ place: id, message: `${why}; the light is left to SUMO` });
+    const reason = unknown.get(id);
+    if (reason !== undefined)
+      warnings.push({ place: id, message: `${reason}; SUMO keeps control of this traffic light` });
     else if (draft.movements.length > 0) lights.push(lightOf(id, draft, network));
-    else warnings.push({ place: id, message: 'controls no movement; it is left out' });
+    else warnings.push({ place: id, message: 'controls no movement and is skipped' });
   }
   return { lights, warnings };
 };
@@ -134,7 +139,10 @@ const userOf = ({ from, fromLane, to }: SumoConnection, edges: SumoNetwork['edge
   return isCrossing ? 'pedestrian' : edges.get(from)?.lanes[fromLane]?.kind;
 };
 
-/** Returns the connections of a junction's matrix rows, in the order of the rows. */
+/**
+ * Returns a function that lists a junction's connections in the row order of its right-of-way
+ * matrix.
+ */
 const matrixOrder = ({ edges, connections }: SumoNetwork) => {
   const use = (id: string) => edges.get(id)?.use ?? 'normal';
   const leaving = new Map<string, SumoConnection[]>();
@@ -142,7 +150,7 @@ const matrixOrder = ({ edges, connections }: SumoNetwork) => {
   for (const connection of connections) {
     const { from, fromLane, to } = connection;
     const lane = edges.get(from)?.lanes[fromLane]?.id ?? `${from}_${fromLane}`;
-    // The ways between a sidewalk and its corner cross no movement, and have no row.
+    // Connections between a sidewalk and a walking area have no foes and no matrix row.
     const hasRow =
       use(to) !== 'walkingarea' && (use(from) !== 'walkingarea' || use(to) === 'crossing');
     if (hasRow) append(leaving, lane, connection);
@@ -151,7 +159,7 @@ const matrixOrder = ({ edges, connections }: SumoNetwork) => {
   return ({ incoming }: SumoJunction): SumoConnection[][] =>
     incoming
       .flatMap((lane) => leaving.get(lane) ?? [])
-      // A crossing walked in the other direction may have an index of its own, with the same foes.
+      // The reverse direction of a crossing may have its own link index, with the same foes.
       .map((connection) => [connection, ...(back.get(connection.to) ?? [])]);
 };
 
@@ -167,11 +175,14 @@ interface JunctionRows {
   readonly network: SumoNetwork;
 }
 
-/** Returns the lights whose conflicts this junction does not tell, and why. */
+/**
+ * Adds a junction's conflicts to its traffic lights. If its right-of-way matrix is incomplete,
+ * returns the affected traffic lights with the reason.
+ */
 const addJunction = (
   drafts: Map<string, Draft>,
   { junction, rows, network: { edges } }: JunctionRows,
-): { readonly id: string; readonly why: string }[] => {
+): { readonly id: string; readonly reason: string }[] => {
   const controlled = rows.flatMap((row, index) =>
     row.flatMap((connection) => {
       const draft = connection.signal && drafts.get(connection.signal.light);
@@ -182,10 +193,13 @@ const addJunction = (
   const { id, position, requests } = junction;
   const matrix = new Map(requests.map((request) => [request.index, request]));
   if (requests.length !== rows.length || rows.some((_, index) => !matrix.has(index))) {
-    const why =
-      `junction ${id} has ${requests.length} rows of right of way for ${rows.length} movements: ` +
-      'who meets whom is unknown';
-    return [...new Set(controlled.map(({ light }) => light))].map((light) => ({ id: light, why }));
+    const reason =
+      `junction ${id} has ${requests.length} right-of-way rows for ${rows.length} movements, ` +
+      'so its conflicts are unknown';
+    return [...new Set(controlled.map(({ light }) => light))].map((light) => ({
+      id: light,
+      reason,
+    }));
   }
   for (const draft of new Set(controlled.map(({ draft }) => draft))) draft.positions.push(position);
   const yields = (a: number, b: number) => matrix.get(a)?.response.has(b) === true;
@@ -208,7 +222,7 @@ const addJunction = (
   return [];
 };
 
-/** Adds the relation of one pair of movements to that of their two indices. */
+/** Merges the relation of one pair of connections into the relation of their two link indices. */
 const widen = (relations: Map<string, Relation>, key: string, found: Relation) => {
   const known = relations.get(key) ?? strangers;
   relations.set(key, {

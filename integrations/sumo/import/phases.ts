@@ -1,11 +1,13 @@
 /**
- * Chooses the program of a light, and makes its phases safe.
+ * Selects the program of a traffic light and makes its phases safe.
  *
- * `G` is protected and `g` permissive; yellow counts as lit, as what it was before. `r`, `u` and
- * the switched-off `o` and `O` are not lit. Nor is `s`, because a turn after a stop has red. Two
- * foes may be lit together only while one of them is permissive and the matrix says that it must
- * yield to the other. SUMO itself never checks this: it runs a program with two crossing `G` as
- * written, and a `g` with priority in the matrix does not stop for anyone.
+ * `G` is a protected green and `g` a permissive green. A yellow link counts as lit, with the
+ * priority of the preceding green. `r`, `u` and the off states `o` and `O` are not lit. Neither is
+ * `s`, because a turn after a stop is made on red.
+ *
+ * Two foes may be lit together only if one of them is permissive and the right-of-way matrix
+ * requires it to yield to the other. SUMO never checks this: it runs a program with two conflicting
+ * `G` as written, and a `g` link with priority in the matrix never yields.
  */
 
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -14,12 +16,12 @@ import type { Light, Signal } from './lights.ts';
 
 export interface JudgedPhase {
   readonly program: SumoProgram;
-  /** Its number in the program, from 0 as in SUMO. */
+  /** Index of the phase in its program, starting at 0 as in SUMO. */
   readonly number: number;
   readonly phase: SumoPhase;
-  /** The lit signal indices; `true` means permissive. */
+  /** The link indices that are green or yellow; `true` means permissive. */
   readonly lit: ReadonlyMap<number, boolean>;
-  /** Some lamp is yellow: the phase leads from one stage to the next. */
+  /** True if any link is yellow, which makes the phase a transition between two stages. */
   readonly isTransition: boolean;
 }
 
@@ -29,14 +31,14 @@ const FAULTS_SHOWN = 3;
 export interface Judged {
   readonly phases: JudgedPhase[];
   readonly warnings: Warning[];
-  /** Whether the phases still light everybody whom their program lights. */
+  /** True if every link that is green in the original program still has a green. */
   readonly isWhole: boolean;
 }
 
 /**
- * The phases of the program that SUMO runs, which is the one that it read last. If that lights foes
- * together, the newest one that does not is taken. If all do, the foes are parted in the newest one
- * in which everybody still has green.
+ * Returns the phases of the program that SUMO runs, which is the last one loaded. If that program
+ * gives green to foes, the latest safe program is used. If no program is safe, the foes are
+ * separated in the latest program in which every link then still has a green.
  */
 export const phasesInForce = (light: Light): Judged => {
   const warnings: Warning[] = [];
@@ -45,7 +47,7 @@ export const phasesInForce = (light: Light): Judged => {
     const place = `${light.id} program ${program.id}`;
     const misfit = misfitOf(program, light);
     if (misfit !== undefined) {
-      warnings.push({ place, message: `${misfit}; the program is left out` });
+      warnings.push({ place, message: `${misfit}; the program is skipped` });
       continue;
     }
     const softened = soften(light, program);
@@ -64,15 +66,16 @@ export const phasesInForce = (light: Light): Judged => {
   return best ?? { phases: [], warnings, isWhole: false };
 };
 
-/** A program, and its turns that are green beside traffic to which they must yield. */
+/** A program, and the turning links whose `G` is treated as permissive. */
 interface Softened {
   readonly program: SumoProgram;
   readonly turns: ReadonlySet<number>;
 }
 
 /**
- * Many programs show `G` to right turns all the time. SUMO's vehicles yield there all the same, so
- * their green is permissive. So is that of a turn that shares its signal with others.
+ * Finds the links whose `G` must be treated as permissive. Many programs show `G` to right turns at
+ * all times, and SUMO's vehicles still yield there. The same applies to a turn that shares its link
+ * index with a foe.
  */
 const soften = (light: Light, program: SumoProgram): Softened => {
   const turns = new Set<number>();
@@ -92,26 +95,26 @@ const soften = (light: Light, program: SumoProgram): Softened => {
   return { program, turns };
 };
 
-/** What is wrong with the phases of a program that light foes together. */
+/** Returns a warning for each phase that gives green to foes at the same time. */
 const faultsOf = (light: Light, softened: Softened): Warning[] => {
   const { program } = softened;
   const told = new Set<string>();
   return program.phases.flatMap(({ state }, number) => {
     const { lit, isTransition } = judge(light, softened, number);
     const faults = foesIn(light, lit).map((pair) => nameOfPair(light, pair));
-    // The yellow after an unsafe stage repeats the faults of that stage.
+    // Skip the yellow phase after an unsafe stage, which only repeats that stage's conflicts.
     if (faults.length === 0 || (isTransition && faults.every((f) => told.has(f)))) return [];
     for (const fault of faults) told.add(fault);
     return {
       place: `${light.id} program ${program.id} phase ${number} (${state})`,
-      message: `lights foes of which neither yields: ${listed(faults)}`,
+      message: `gives green to conflicting links, neither of which yields: ${listed(faults)}`,
     };
   });
 };
 
 /**
- * Takes signals out of each phase that lights foes, so that the rest of the stage remains: first the
- * one that meets most others, then the one that has green most often.
+ * Removes links from each phase until no foes are lit together, and keeps the rest of the stage.
+ * The link with the most conflicts is removed first; on a tie, the link that is green most often.
  */
 const part = (light: Light, softened: Softened, faults: readonly Warning[]): Judged => {
   const { program } = softened;
@@ -135,13 +138,15 @@ const part = (light: Light, softened: Softened, faults: readonly Warning[]): Jud
   const off = program.phases.findIndex((_, number) => isOff(light, program, number));
   const names = [...out].map((link) => nameOf(light, link));
   const warnings = [
-    ...(off < 0 ? [] : [`switches lamps off in phase ${off}; here they are red`]),
-    ...(names.length === 0 ? [] : [`has stages without ${listed(names)}, so that no foes meet`]),
+    ...(off < 0 ? [] : [`switches signals off in phase ${off}; they are imported as red`]),
+    ...(names.length === 0
+      ? []
+      : [`omits ${listed(names)} from some stages to avoid conflicting greens`]),
   ].map((message) => ({ place, message }));
   return { phases, warnings: [...faults, ...warnings], isWhole: [...out].every(isLit) };
 };
 
-/** The phases that may become stages: lit, and not a transition. */
+/** Returns the phases that can become stages: those with a green and no yellow. */
 export const stagePhases = (phases: readonly JudgedPhase[]): JudgedPhase[] =>
   phases.filter(({ isTransition, lit }) => !isTransition && lit.size > 0);
 
@@ -149,9 +154,9 @@ const misfitOf = ({ phases }: SumoProgram, { signals }: Light): string | undefin
   const links = Math.max(...signals.map(({ link }) => link)) + 1;
   if (phases.length === 0) return 'has no phases';
   const short = phases.findIndex(({ state }) => state.length < links);
-  if (short >= 0) return `phase ${short} is too short for ${links} signals`;
+  if (short >= 0) return `the state of phase ${short} is too short for ${links} links`;
   const uneven = phases.findIndex(({ state }) => state.length !== phases[0]?.state.length);
-  if (uneven >= 0) return `phases 0 and ${uneven} differ in length`;
+  if (uneven >= 0) return `the states of phases 0 and ${uneven} differ in length`;
   const strange = phases.findIndex(({ state }) => !KNOWN_STATES.test(state));
   return strange >= 0 ? `phase ${strange} has an unknown state` : undefined;
 };
@@ -170,7 +175,9 @@ const judge = ({ signals }: Light, { program, turns }: Softened, number: number)
   return { program, number, phase, lit, isTransition };
 };
 
-/** What a signal shows in a phase; for yellow, what it showed before. */
+/**
+ * Returns the state of a link in a phase. For yellow, returns the kind of green that preceded it.
+ */
 const colourAt = ({ phases }: SumoProgram, number: number, link: number): string => {
   for (let back = 0; back < phases.length; back++) {
     const state = phases[(number - back + phases.length) % phases.length]?.state[link] ?? 'r';
@@ -184,7 +191,7 @@ interface Foes {
   readonly b: number;
 }
 
-/** The pairs of these signals that must not be lit together. */
+/** Returns the pairs of lit links that must not be lit together. */
 const foesIn = (light: Light, lit: JudgedPhase['lit']): Foes[] => {
   const found: Foes[] = [];
   const links = [...lit];

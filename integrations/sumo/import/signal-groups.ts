@@ -1,22 +1,24 @@
 /**
- * Combines the signals of a light into signal groups, and finds which groups conflict.
+ * Combines the links of a traffic light into signal groups, and derives the conflicts between
+ * groups.
  *
- * The signals of a group always show the same and come from the same edge, and no two of them are
- * foes, not even merging ones. The relations of their signals decide how two groups are related:
- * - a *merge*: all foes leave one edge and end in one edge, so that cars from both merge
- * alternately (foes that leave one edge for different ones do cross: a right turn and the bicycles
- * beside it);
- * - a *conflict*: there are other foes;
- * - a *yield* [a, b], for a conflict only: a safe stage of the network lights `a` permissively
- * while `b` is lit, and wherever they are foes, the matrix makes `a` yield to `b`.
+ * The links of a group always have the same state and come from the same edge, and no two of them
+ * are foes, not even merging foes. The relation between two groups follows from their links:
+ * - *merge*: all foes share their source edge and their target edge, so vehicles merge alternately.
+ *   (Foes from one edge to different edges do cross, such as a right turn and the adjacent bicycle
+ *   lane.)
+ * - *conflict*: the groups have any other foes.
+ * - *yield* [a, b], only for a conflict: a safe stage of the network gives `a` a permissive green
+ *   while `b` is lit, and the right-of-way matrix makes `a` yield to `b` wherever they are foes.
  *
- * The matrix alone is not enough for a yield, because it also lets a side road wait for a gap in
- * the main road: only permissive turns that the network's engineers chose are taken over. Nor are
- * the programs enough, because a `g` without a duty to yield does not stop for anyone.
+ * The matrix alone does not justify a yield, because it also lets a minor road wait for a gap in
+ * the major road; only the permissive turns that the network's engineers chose are imported. The
+ * programs alone do not justify it either, because a `g` link that the matrix does not require to
+ * yield never stops.
  *
- * Two groups may yield to each other in opposite directions, signal by signal. No relation of whole
- * groups can express that, so they are split into single signals and the network's own safe stages
- * remain possible.
+ * The links of two groups may yield to each other in both directions. A relation between whole
+ * groups cannot express this, so such groups are split into single links, which keeps the network's
+ * safe stages possible.
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import { numbered } from '../../../runtime/import/group-names.ts';
@@ -41,7 +43,7 @@ export interface Pairs {
 
 type Signals = readonly Signal[];
 
-/** The signal groups of a light, named, in the order of their first signals. */
+/** Returns the named signal groups of a traffic light, ordered by their first link index. */
 export const groupSignals = (
   light: Light,
   phases: readonly JudgedPhase[],
@@ -65,10 +67,10 @@ export const groupSignals = (
   }));
 };
 
-/** What two signals must have in common to belong to one group. */
+/** Returns a key that is equal for links that may belong to the same signal group. */
 const likeness = ({ link, kind, movements }: Signal, phases: readonly JudgedPhase[]): string => {
   const from = [...new Set(movements.map((movement) => movement.from))].sort().join(' ');
-  // `Y` and `y` are the same lamp: yellow on a road with priority, and on one without.
+  // `Y` and `y` are the same lamp: yellow for a link with and without priority.
   const shown = phases
     .map(({ phase, lit }) => `${phase.state[link]?.replace('Y', 'y')}${lit.get(link) ?? ''}`)
     .join('');
@@ -90,7 +92,10 @@ const withoutFoes = (light: Light, signals: Signals): Signal[][] => {
   return groups;
 };
 
-/** Groups lit together by a safe phase in which neither yields to the other as a whole. */
+/**
+ * Returns the conflicting groups that a safe phase lights together although neither yields to the
+ * other as a whole.
+ */
 const tornBetween = (
   light: Light,
   phases: readonly JudgedPhase[],
@@ -122,14 +127,14 @@ const areFoes = (light: Light, a: Signals, b: Signals): boolean =>
 const mustYield = (light: Light, a: Signals, b: Signals): boolean =>
   relations(light, a, b).every((relation) => !relation.isFoe || relation.mustYield);
 
-/** Which of the groups conflict, yield and merge. */
+/** Computes the conflicts, yields and merges between signal groups. */
 export const pairGroups = (
   light: Light,
   groups: readonly SignalGroup[],
   phases: readonly JudgedPhase[],
 ): Pairs => {
   const pairs: Pairs = { conflicts: [], yields: [], merges: [] };
-  // Also phases with yellow: permissive turns often begin while the oncoming traffic has it.
+  // Include yellow phases, because permissive turns often start while oncoming traffic has yellow.
   const isUsed = (a: SignalGroup, b: SignalGroup) =>
     phases.some(({ lit }) => isPermissive(lit, a.signals) && lit.has(b.signals[0]?.link ?? -1));
   groups.forEach((a, k) => {
@@ -151,7 +156,9 @@ export const pairGroups = (
 const TURNS = ['s', 'r', 'l', 't'];
 const SUFFIX = { vehicle: '', pedestrian: '-ped', bicycle: '-bike', transit: '-transit' } as const;
 
-/** Names that people at the kerb understand: approach and turns, `N-sr`, `N-l`, `E-ped`. */
+/**
+ * Returns ids that field engineers understand, made of approach and turns: `N-sr`, `N-l`, `E-ped`.
+ */
 const groupIds = (
   groups: readonly Signals[],
   edges: SumoNetwork['edges'],
@@ -184,7 +191,7 @@ interface Surroundings {
   readonly centre: Point;
 }
 
-/** The name of a crossing: the approach that it leads across, or else its point of the compass. */
+/** Names a crossing after the approach that it crosses, or else after its compass point. */
 const crossedName = (movements: Signal['movements'], { edges, names, centre }: Surroundings) => {
   const crossing = movements
     .flatMap(({ from, to }) => [edges.get(to), edges.get(from)])

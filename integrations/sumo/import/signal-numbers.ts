@@ -1,12 +1,15 @@
 /**
- * Numbers of signal groups by the rules of the network: in a NEMA program that of the phase, elsewhere
- * the place of the group's first signal in the state of the light, counted from 1.
+ * Numbers signal groups as the network does: by phase number in a NEMA program, and otherwise by
+ * the group's first link index, counted from 1.
  */
 import { NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import type { Light } from './lights.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
-/** One for each group; undefined where the network has none, or where another group has it. */
+/**
+ * Returns one number per signal group, or undefined if the network has none or it is already in
+ * use.
+ */
 export const signalNumbers = (
   { programs }: Light,
   groups: readonly SignalGroup[],
@@ -17,7 +20,7 @@ export const signalNumbers = (
     const link = first?.link ?? 0;
     const phase = rings?.find(({ state }) => state[link]?.toUpperCase() === 'G');
     const number = rings ? Number(phase?.nema?.name) : link + 1;
-    // Walkers often have the number of the vehicles beside them.
+    // A pedestrian group often shares its number with the parallel vehicle group.
     const owner = `${kind === 'pedestrian'} ${number}`;
     if (!Number.isInteger(number) || number < 1 || number > NUMBER_MAX) return undefined;
     if (taken.has(owner)) return undefined;

@@ -1,9 +1,9 @@
 /**
- * Turns the checked phases of a light into stages and programs.
+ * Converts the checked phases of a traffic light to stages and programs.
  *
- * Each distinct set of protected and permissive groups in a phase is a stage. A program is kept only
- * when it still lights everybody, because traffic that never has green blocks its street. For the
- * same reason a group without a phase gets a stage that is made here.
+ * Each distinct set of protected and permissive signal groups in a phase is a stage. A program is
+ * kept only if it still serves all its links, because traffic that never gets green blocks its
+ * street. For the same reason, a stage is generated for any group that no phase serves.
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Program, Stage } from '../../../protocol/district/district.ts';
@@ -28,7 +28,7 @@ export interface GroupedLight {
   readonly pairs: Pairs;
 }
 
-/** The stages and programs of a light whose phases were checked. */
+/** Builds the stages and programs of a traffic light from its checked phases. */
 export const stagesOf = (
   crossroads: GroupedLight,
   { phases, isWhole }: Pick<Judged, 'phases' | 'isWhole'>,
@@ -60,7 +60,7 @@ export const stagesOf = (
   const made = missingStages(crossroads, stages);
   const warnings = made.map((stage) => ({
     place: crossroads.light.id,
-    message: `no sound stage of the network lights ${litBy(stage)[0]}; stage ${stage.id} was made for it`,
+    message: `no safe stage of the network gives green to ${litBy(stage)[0]}; generated stage ${stage.id} for it`,
   }));
   return {
     stages: [...stages, ...made],
@@ -83,18 +83,18 @@ const content = ({ green, permissive }: Omit<Stage, 'id'>): string =>
 
 interface Step {
   readonly stage: Stage;
-  /** After the start of the program. */
+  /** Start time, relative to the start of the program. */
   readonly startS: number;
   readonly greenS: number;
 }
 
-/** A green that is shorter belongs to a change between two others. */
+/** A green shorter than this is treated as part of the transition between two stages. */
 const BRIEF_S = 5;
 
 /**
- * A program's stages in order. Phases of the same stage without yellow between them are one step. So
- * are those in which only people have red already: their clearance is part of the change that
- * follows.
+ * Returns a program's stages in order. Consecutive phases of the same stage without a yellow
+ * between them form one step. A phase that only ends a pedestrian green starts no new step, because
+ * pedestrian clearance is part of the following transition.
  */
 const stepsOf = (
   phases: readonly JudgedPhase[],
@@ -121,9 +121,9 @@ const stepsOf = (
 };
 
 /**
- * The steps without brief ones that light nobody who has no green beside them, such as where one
- * street ends a little before the other. A stage has to last its minimum green, and the cycle of
- * the program would grow.
+ * Removes brief steps whose groups are all green in an adjacent step, for example where one
+ * approach ends slightly before the other. Every stage must last its minimum green, so such steps
+ * would lengthen the cycle.
  */
 const withoutBrief = (steps: readonly Step[]): Step[] => {
   const left = [...steps];
@@ -137,7 +137,7 @@ const withoutBrief = (steps: readonly Step[]): Step[] => {
       continue;
     }
     const ahead = new Set(litBy(after.stage));
-    // Who begins early is green for longer; who ends late belongs to the step before.
+    // An early start extends the next step's green; a late end is absorbed by the previous step.
     if (k + 1 < left.length && lit.every((id) => ahead.has(id))) {
       left[k + 1] = { ...after, startS: step.startS, greenS: after.greenS + step.greenS };
     }
@@ -146,7 +146,7 @@ const withoutBrief = (steps: readonly Step[]): Step[] => {
   return left;
 };
 
-/** The steps of a program that begins in the middle of a stage, with that stage as a whole. */
+/** Merges the first and last step of a program whose cycle starts in the middle of a stage. */
 const fromWholeStage = (steps: readonly Step[], cycleS: number): readonly Step[] => {
   const [first, last] = [steps[0], steps.at(-1)];
   if (!first || !last || steps.length < 2 || first.stage !== last.stage) return steps;
@@ -154,7 +154,10 @@ const fromWholeStage = (steps: readonly Step[], cycleS: number): readonly Step[]
   return [{ ...first, startS: last.startS - cycleS, greenS }, ...steps.slice(1, -1)];
 };
 
-/** The steps of a program, and how long after its start the first one begins. */
+/**
+ * Returns the program steps with their splits, and the time from the program start to the first
+ * step.
+ */
 const courseOf = (
   steps: readonly Step[],
   cycleS: number,
@@ -170,7 +173,7 @@ const courseOf = (
   };
 };
 
-/** Whether `to` lights the same as `from`, but for people. */
+/** True if stage `to` differs from stage `from` only in that some pedestrian greens have ended. */
 const endsWalkAlone = (from: Stage, to: Stage, walked: ReadonlySet<string>): boolean => {
   const ended = from.green.filter((id) => !to.green.includes(id));
   const isSubset = to.green.every((id) => from.green.includes(id));
@@ -179,8 +182,8 @@ const endsWalkAlone = (from: Stage, to: Stage, walked: ReadonlySet<string>): boo
 };
 
 /**
- * Stages for the groups that have none. Each lights all groups that fit together, those without a
- * stage first.
+ * Generates stages for the signal groups that have none. Each stage is filled with compatible
+ * groups, starting with those that have no stage yet.
  */
 const missingStages = (
   { light, groups, pairs }: GroupedLight,
@@ -212,11 +215,13 @@ const missingStages = (
   return made;
 };
 
-/** Whether a group's own movements cross, and none yields, so that no lamp can ever light it. */
+/**
+ * True if a group's own movements conflict without a right of way, so that it can never be green.
+ */
 export const isDark = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => !light.relation(link, link).isSettled);
 
-/** Whether a group's own movements cross, so that its green is permissive at best. */
+/** True if a group's own movements conflict, so that its green can only be permissive. */
 export const isShared = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => light.relation(link, link).isFoe);
 
@@ -225,5 +230,5 @@ const darkGroups = ({ light, groups }: GroupedLight): Warning[] =>
     .filter((group) => isDark(light, group))
     .map(({ id }) => ({
       place: light.id,
-      message: `${id} controls movements that cross; it stays red`,
+      message: `${id} controls conflicting movements and stays red`,
     }));

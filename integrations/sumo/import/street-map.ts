@@ -1,10 +1,10 @@
 /**
- * Makes a network of a map of OpenStreetMap: SUMO’s `netconvert` does the work, in a folder that is
- * removed afterwards.
+ * Converts an OpenStreetMap file to a SUMO network by running `netconvert` in a temporary
+ * directory.
  *
- * The map may come from a stranger, and a document type could make `netconvert` fetch files. So it
- * gets a copy that our own parser has read, which refuses them. The copy also has a name without
- * commas, at which `netconvert` would part it.
+ * The map is untrusted, and a DOCTYPE could make `netconvert` fetch external files. `netconvert`
+ * therefore gets a copy that has passed our own parser, which rejects DOCTYPEs. The copy's name
+ * also contains no commas, which `netconvert` would treat as list separators.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ import { findSumo } from '../program.ts';
 import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 import { xmlReader } from '../xml.ts';
 
-/** Whether a text begins as a map of OpenStreetMap does. */
+/** True if `head` is the start of an OpenStreetMap XML file. */
 export const isStreetMap = (head: string): boolean =>
   /^\s*(<\?xml[^>]*>\s*)?(<!--[\s\S]*?-->\s*)*<osm[\s>]/.test(head);
 
@@ -26,7 +26,7 @@ const OPTIONS = [
   '--xml-validation',
   'never',
   '--no-warnings',
-  // Maps show signals beside the crossing, where each street stops.
+  // OpenStreetMap places signals at the stop line of each street, not on the junction node.
   '--tls.guess-signals',
   '--tls.discard-simple',
   '--tls.join',
@@ -37,7 +37,10 @@ const OPTIONS = [
   '--crossings.guess',
 ];
 
-/** Throws `SumoError` when `netconvert` is missing or fails, or the map has no signals. */
+/**
+ * Converts a map. Throws `SumoError` if `netconvert` is missing or fails, or the map has no traffic
+ * signals.
+ */
 export const networkOfStreetMap = async (file: string): Promise<SumoNetwork> => {
   const program = findSumo('netconvert', process.env);
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-map-'));
@@ -67,7 +70,7 @@ const copyMap = async (from: string, to: string): Promise<void> => {
   }
 };
 
-/** Whether there are any. */
+/** Copies the map while parsing it. Returns true if it contains traffic signals. */
 const copySignals = async (from: string, copy: FileHandle): Promise<boolean> => {
   let hasSignals = false;
   const reader = xmlReader({

@@ -1,37 +1,39 @@
 /**
- * Finds the links between signalised intersections: for each light, the shortest way along edges
- * and through unsignalised junctions to every light that comes next. Coordination and arrival
- * forecasts need the distance to the next stop line, and nothing in between.
+ * Finds the links between signalised intersections: the shortest path from each traffic light,
+ * through unsignalised junctions, to every directly downstream traffic light. Coordination and
+ * arrival forecasts need only the distance to the next stop line.
  *
- * A way that is at least as long as one through another light is left out, because traffic takes
- * the other.
+ * A link is omitted if a path through another traffic light is at least as short, because traffic
+ * takes that path.
  */
 import type { Link } from '../../../protocol/district/district.ts';
 import { insideLengths } from '../junction-insides.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
-/** Beyond this distance platoons have dispersed, and the next light gives no useful information. */
+/**
+ * Maximum link length. Beyond it platoons have dispersed, so the link gives no useful information.
+ */
 export const STREET_M_MAX = 2000;
 
-/** A light with its groups, as imported. */
+/** An imported traffic light and its signal groups. */
 export interface Served {
-  /** The intersection's id in the district, and the light's id in SUMO. */
+  /** Id of the intersection in the district. `light` is the id of its traffic light in SUMO. */
   readonly id: string;
   readonly light: string;
   readonly groups: readonly SignalGroup[];
 }
 
-/** The links between these lights, in their order. */
+/** Returns the links between these traffic lights, in the order of the traffic lights. */
 export const streetsBetween = (served: readonly Served[], network: SumoNetwork): Link[] => {
   const roads = roadsOf(network, new Set(served.map(({ light }) => light)));
   const places = new Map(served.map(({ light }, k) => [light, k]));
   const links = served.flatMap((start) =>
     [...waysFrom(start, roads)]
-      .map(([light, way]) => ({ place: places.get(light) ?? -1, way }))
-      .sort((a, b) => a.place - b.place)
-      .flatMap(({ place, way }) => {
-        const end = served[place];
+      .map(([light, way]) => ({ index: places.get(light) ?? -1, way }))
+      .sort((a, b) => a.index - b.index)
+      .flatMap(({ index, way }) => {
+        const end = served[index];
         return end ? [linkOf({ start, end, way }, roads)] : [];
       }),
   );
@@ -49,7 +51,7 @@ interface Roads {
   readonly lights: ReadonlySet<string>;
   readonly edges: SumoNetwork['edges'];
   readonly leaving: ReadonlyMap<string, readonly SumoConnection[]>;
-  /** The length of a connection inside its junction. */
+  /** Returns the length of a connection's internal lanes. */
   insideM(connection: SumoConnection): number;
 }
 
@@ -72,7 +74,10 @@ const isStreet = (edge: SumoEdge | undefined): boolean =>
 
 const lengthOf = (edge: SumoEdge | undefined): number => edge?.lanes[0]?.lengthM ?? 0;
 
-/** The shortest way from a light's stop lines to the stop lines of each next light (Dijkstra). */
+/**
+ * Finds the shortest path from a traffic light's stop lines to those of each downstream traffic
+ * light (Dijkstra's algorithm).
+ */
 const waysFrom = ({ light, groups }: Served, roads: Roads): Map<string, Way> => {
   const found = new Map<string, Way>();
   const done = new Set<string>();
@@ -111,11 +116,11 @@ const nearest = (ways: readonly Way[]): number =>
 const movementsOf = (groups: readonly SignalGroup[]): SumoConnection[] =>
   groups.flatMap(({ signals }) => signals.flatMap(({ movements }) => movements));
 
-/** The movements of these groups without U-turns, which no platoon takes. */
+/** Returns the connections of these signal groups, except U-turns, which platoons do not take. */
 const outward = (groups: readonly SignalGroup[]): SumoConnection[] =>
   movementsOf(groups).filter(({ direction }) => direction !== 't');
 
-/** The way across the junction to an edge, straight on where that is possible. */
+/** Returns the distance across the junction to an edge, preferring straight connections. */
 const insideTo = (edge: string, groups: readonly SignalGroup[], roads: Roads): number => {
   const into = outward(groups).filter(({ to }) => to === edge);
   const straight = into.filter(({ direction }) => direction === 's');

@@ -1,9 +1,10 @@
 /**
- * Reads the timetable of a program: when each signal group is green within its cycle.
+ * Derives the timetable of a program: the green intervals of each signal group within the cycle.
  *
- * Files often lack what lamps need: a yellow, a red between two greens, the time that people take to
- * walk across. It is taken from the green that ends, so that the cycle and all other greens stay as
- * they are. Only where the red after it is long enough does a green stay whole.
+ * Network files often omit intervals that real signals need: a yellow, a red between two greens, or
+ * pedestrian clearance. The missing time is taken from the green that ends, so the cycle and all
+ * other greens are unchanged. A green keeps its full length only if the following red is long
+ * enough.
  */
 import type { Problem } from '../../../protocol/assert.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
@@ -20,29 +21,32 @@ import type { JudgedPhase } from './phases.ts';
 import type { Pairs, SignalGroup } from './signal-groups.ts';
 import { type FiledTimes, type TimesWanted, withShortGreens } from './signal-times.ts';
 
-/** A green of the file. */
+/** One green interval of a signal group in the SUMO program. */
 interface Shown {
   readonly group: string;
   readonly parts: readonly Part[];
-  /** The yellow that follows. */
+  /** Duration of the yellow that follows the green. */
   readonly yellowS: number;
   readonly isEndless: boolean;
   /**
-   * Whether it ends here and not in the file, because a protected turn goes on there while the
-   * oncoming traffic starts.
+   * True if the import ends this green early, because the SUMO program keeps a protected turn green
+   * while oncoming traffic starts.
    */
   readonly isCut?: true;
 }
 
-/** The greens of a program as its file has them. */
+/** The green intervals of a program, as defined in the SUMO file. */
 export interface Course {
   readonly cycleS: number;
   readonly shown: readonly Shown[];
-  /** How long after this green its foes begin; the length of the cycle if it has none. */
+  /**
+   * Returns the time from the end of a green to the next conflicting green, or the cycle length if
+   * there is none.
+   */
   readonly gapS: (green: Shown) => number;
 }
 
-/** The greens of the program to which these phases belong. */
+/** Extracts the green intervals of the program that these phases belong to. */
 export const courseOf = (
   groups: readonly SignalGroup[],
   phases: readonly JudgedPhase[],
@@ -57,7 +61,7 @@ export const courseOf = (
       return isStart ? [{ group, permissive, atS: fromS }] : [];
     }),
   );
-  /** When the next foe of a group begins, counted from `atS`. */
+  /** Returns the time from `atS` until the next green that conflicts with a signal group. */
   const nextFoeS: NextFoe = (group, permissive, atS) =>
     Math.min(
       cycleS,
@@ -77,7 +81,9 @@ export const courseOf = (
   };
 };
 
-/** The uninterrupted greens of a group, counted from the start of the program. */
+/**
+ * Returns a signal group's uninterrupted greens, with times relative to the start of the program.
+ */
 const shownBy = (
   { id, signals: [first] }: SignalGroup,
   phases: readonly JudgedPhase[],
@@ -111,10 +117,7 @@ const shownBy = (
 
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
-/**
- * A green, parted where its group loses its protection while others are let in to which it then has
- * to yield.
- */
+/** Splits a green where it changes from protected to permissive and a conflicting green starts. */
 const withoutLostProtection = (green: Shown, cycleS: number, nextFoeS: NextFoe): Shown[] => {
   const { group, isEndless } = green;
   const parts = isEndless ? within(green.parts, [0, 2 * cycleS], cycleS) : green.parts;
@@ -135,7 +138,7 @@ const withoutLostProtection = (green: Shown, cycleS: number, nextFoeS: NextFoe):
   ];
 };
 
-/** What is between two instants of these parts, which repeat with a cycle if there is one. */
+/** Clips green parts to a time range. If `cycleS` is given, the parts repeat with that period. */
 const within = (
   parts: readonly Part[],
   [fromS, untilS]: readonly [number, number],
@@ -160,7 +163,10 @@ const within = (
   return found;
 };
 
-/** The least that the file leaves a group for its change, if it has greens that end. */
+/**
+ * Returns a signal group's shortest yellow and intergreen times in the program, or undefined if
+ * none of its greens ends.
+ */
 export const filedTimesOf = ({ shown, gapS }: Course, group: string): FiledTimes | undefined => {
   const greens = shown.filter((one) => one.group === group && !one.isEndless && !one.isCut);
   if (greens.length === 0) return undefined;
@@ -183,8 +189,8 @@ interface Run {
 }
 
 /**
- * Gives the program of a light its timetable, and its groups the minimum greens of that. A program
- * whose greens leave no room for the times of the groups stays without.
+ * Adds a timetable to a traffic light's program and lowers the minimum greens to match. The program
+ * gets no timetable if its greens are too short for the groups' signal times.
  */
 export const withTimetable = (
   { light, course, pairs, programs }: Described,
@@ -195,7 +201,8 @@ export const withTimetable = (
   const leadS = first.offsetS - (programs[0]?.offsetS ?? 0);
   const timetable = timetableOf(course, { groups, leadS, amberS: wanted.amberS });
   const timed = groups.map((group) => {
-    // Where people need longer than the file leaves them, that must not cost them their minimum.
+    // Use the program's original greens, so that extended pedestrian clearance does not lower a
+    // minimum green.
     const greens = wanted.asFiled
       ? runsOf(timetable, group)
       : course.shown.filter((green) => green.group === group.id).map(spanOf);
@@ -205,7 +212,7 @@ export const withTimetable = (
     return withShortGreens(group, { programs, shortestS: Math.min(...lengths) }, wanted);
   });
   const [problem] = timetableProblems({ groups: timed, ...pairs }, timetable);
-  // Only who runs the program as it stands wants to know where it does not.
+  // Deviations from the program are reported only if it is meant to run unchanged (`asFiled`).
   const remarks = wanted.asFiled ? (problem ? [unfit(problem)] : exceptionsIn(course, groups)) : [];
   const warnings = remarks.map((message) => ({ place: `${light} program ${first.id}`, message }));
   if (problem) return { groups, programs: [first, ...others], warnings };
@@ -219,9 +226,9 @@ const spanOf = ({ parts, isEndless }: Shown) => ({
 });
 
 const unfit = ({ message }: Problem): string =>
-  `cannot be run to the second, because ${message}; its stages are run instead`;
+  `cannot be run with its exact timing because ${message}; its stages are run instead`;
 
-/** Where lamps show amber and the file does not. */
+/** Returns warnings for the signal groups that show amber where the SUMO program has no yellow. */
 const exceptionsIn = ({ shown }: Course, groups: readonly Group[]): string[] => {
   const named = (holds: (green: Shown) => boolean) =>
     groups
@@ -233,23 +240,27 @@ const exceptionsIn = ({ shown }: Course, groups: readonly Group[]): string[] => 
   const cut = named(({ isCut }) => isCut === true);
   const bare = named(({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless);
   return [
-    ...(cut ? [`lets ${cut} lose protection without yellow; the lamps show amber before`] : []),
-    ...(bare ? [`has no yellow after the green of ${bare}; the lamps show amber`] : []),
+    ...(cut
+      ? [`changes ${cut} from protected to permissive without yellow; amber is inserted`]
+      : []),
+    ...(bare ? [`has no yellow after the green of ${bare}; amber is inserted`] : []),
   ];
 };
 
 interface Fit {
   readonly groups: readonly Group[];
-  /** When the first stage begins, after the start of the program: greens are counted from there. */
+  /**
+   * Time from the start of the program to the first stage, which is the origin of the timetable.
+   */
   readonly leadS: number;
-  /** The length of every amber, if the operator has set it. */
+  /** The amber time for all signal groups, if the operator has set one. */
   readonly amberS?: number | undefined;
 }
 
-/** No green gets shorter than this for what the file lacks. */
+/** Lower limit for a green that is shortened to make room for missing clearance time. */
 const GREEN_S_MIN = 1;
 
-/** The timetable with the times of these groups. */
+/** Builds the timetable, applying the signal times of these groups. */
 const timetableOf = (
   { cycleS, shown: filed, gapS }: Course,
   { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: Fit,
@@ -275,7 +286,10 @@ const timetableOf = (
   return { cycleS: rounded(cycleS), greens };
 };
 
-/** The greens of one group, which begin after a red and end early enough for its clearance. */
+/**
+ * Adjusts one signal group's greens so that each starts after a red and ends early enough for its
+ * clearance.
+ */
 const fittedGreens = (
   { cycleS, gapS }: Course,
   { amberS, redClearanceS }: Group,
@@ -298,7 +312,7 @@ const fittedGreens = (
     const startS = Math.max((green.parts[0] as Part).fromS, rounded(redS));
     const untilS = Math.max(endS, startS + GREEN_S_MIN);
     const parts = within(green.parts, [startS, untilS]);
-    // What would vanish stays, so that the check of the timetable finds it.
+    // Keep a green that would disappear, so that timetable validation reports it.
     const last = { ...(green.parts.at(-1) as Part), fromS: startS, untilS };
     return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
   });

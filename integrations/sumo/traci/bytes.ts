@@ -1,21 +1,21 @@
 /**
- * Reads and writes the bytes of TraCI messages: big-endian numbers, strings and lists of strings
- * with their length in front (https://sumo.dlr.de/docs/TraCI/Protocol.html). Input may be
- * malformed: every length is compared with the remaining bytes before memory is allocated for it,
- * and only `TraciError` is thrown.
+ * Reads and writes the primitives of TraCI messages: big-endian numbers, and length-prefixed
+ * strings and string lists (https://sumo.dlr.de/docs/TraCI/Protocol.html). Input may be malformed,
+ * so every length is checked against the remaining bytes before memory is allocated. Only
+ * `TraciError` is thrown.
  */
 import { TraciError } from './error.ts';
 
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
-/** The longest command whose length fits into one byte. */
+/** Maximum length of a command that uses the one-byte length field. */
 const SHORT_BYTES_MAX = 255;
 
 export class ByteReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   #offset = 0;
-  /** What is being read, for error messages. */
+  /** The command and variable that are being parsed, for error messages. */
   command = '';
   variable = '';
 
@@ -32,7 +32,7 @@ export class ByteReader {
     return this.#bytes.length - this.#offset;
   }
 
-  /** Throws the `TraciError` of a malformed answer, with the present position. */
+  /** Throws a `TraciError` for a malformed response, with the current offset. */
   fail(message: string, offset = this.#offset): never {
     throw new TraciError('malformed', message, {
       ...(this.command !== '' && { command: this.command }),
@@ -57,12 +57,18 @@ export class ByteReader {
     return this.#view.getFloat64(this.#advance(8));
   }
 
-  /** Reads the number of items that follow, each of at least `bytesMin` bytes. */
+  /**
+   * Reads an item count and checks that this many items of at least `bytesMin` bytes fit in the
+   * message.
+   */
   count(bytesMin: number): number {
     const start = this.#offset;
     const count = this.integer();
     if (count < 0 || count * bytesMin > this.left) {
-      this.fail(`${count} things of ${bytesMin} bytes or more do not fit ${this.left}`, start);
+      this.fail(
+        `${count} items of at least ${bytesMin} bytes do not fit in the remaining ${this.left} bytes`,
+        start,
+      );
     }
     return count;
   }
@@ -86,8 +92,8 @@ export class ByteReader {
   }
 
   /**
-   * Reads one command or answer of a message. It is an error if `read` consumes too little or too
-   * much.
+   * Reads one length-prefixed command or response. Throws unless `read` consumes exactly its
+   * length.
    */
   block<T>(read: (code: number) => T): T {
     const start = this.#offset;
@@ -95,16 +101,19 @@ export class ByteReader {
     const length = short === 0 ? this.integer() : short;
     const end = start + length;
     if (length <= this.#offset - start || end > this.#bytes.length) {
-      this.fail(`a length of ${length} does not fit`, start);
+      this.fail(`invalid length ${length}`, start);
     }
     const value = read(this.unsignedByte());
     if (this.#offset !== end) {
-      this.fail(`${this.#offset - start} bytes were read of an answer of ${length}`, start);
+      this.fail(`read ${this.#offset - start} bytes of a response of ${length} bytes`, start);
     }
     return value;
   }
 
-  /** The code of the next block; undefined at the end. */
+  /**
+   * Returns the code of the next block without consuming it, or undefined at the end of the
+   * message.
+   */
   nextCode(): number | undefined {
     const isLong = this.#bytes[this.#offset] === 0;
     return this.#bytes[this.#offset + (isLong ? 5 : 1)];
@@ -112,7 +121,7 @@ export class ByteReader {
 
   #advance(count: number): number {
     const start = this.#offset;
-    if (count > this.left) this.fail(`the message ends, but ${count} bytes are needed`);
+    if (count > this.left) this.fail(`unexpected end of message; expected ${count} bytes`);
     this.#offset = start + count;
     return start;
   }
@@ -145,7 +154,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** The written bytes as one command of a message. */
+  /** Returns the written bytes as one command, prefixed with its length and code. */
   block(code: number): Uint8Array {
     const content = [code, ...this.#bytes];
     if (content.length + 1 <= SHORT_BYTES_MAX) {

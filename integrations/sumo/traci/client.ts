@@ -1,11 +1,11 @@
 /**
- * A client of SUMO's Traffic Control Interface (TraCI): sends commands and returns their answers.
- * It handles bytes and no sockets, so that it runs over any connection. After a malformed or late
- * answer it ends the connection, because the position in the stream is lost; after a rejected
- * command it goes on.
+ * A client for SUMO's Traffic Control Interface (TraCI), which sends commands and returns their
+ * responses. It works on bytes rather than sockets, so it runs over any transport. It closes the
+ * connection after a malformed response or a timeout, because the stream position is then unknown.
+ * A rejected command does not close the connection.
  *
- * It is written here because no maintained npm package speaks TraCI. Rejected: SUMO's Python client
- * in a process between, which would make each step wait for two processes; its C++ library as a
+ * No maintained npm package implements TraCI. Rejected alternatives: SUMO's Python client in an
+ * intermediate process, which would make each step wait for two processes; and its C++ library as a
  * native module, which every host would have to build.
  */
 import {
@@ -22,32 +22,30 @@ import { TraciError } from './error.ts';
 import { MessageReader, messageOf } from './frames.ts';
 import type { Observations } from './observations.ts';
 
-/** A connection that carries bytes to SUMO. */
+/** A byte stream connection to SUMO. */
 export interface Pipe {
   write(bytes: Uint8Array): void;
-  /** Ends the connection now. The listener is not called any more. */
+  /** Closes the connection immediately. The listener is not called afterwards. */
   end(): void;
 }
 
-/** Receives the bytes and the end of a connection. */
+/** Receives the data and the close event of a connection. */
 export interface PipeListener {
   received(bytes: Uint8Array): void;
-  /** Called once, with the reason in words. */
+  /** Called once when the connection closes, with a description of the reason. */
   ended(why: string): void;
 }
 
 export type OpenPipe = (listener: PipeListener) => Pipe;
 
 /**
- * The oldest supported version, SUMO 1.15 (2022): its times are in seconds, and its programs have
- * the format that is read here.
+ * The oldest supported TraCI API version, that of SUMO 1.15 (2022). It uses seconds for times, and
+ * the program format that this client parses.
  */
 export const API_MIN = 20;
-/**
- * How long an answer may take: a step of a large network takes seconds, loading one takes minutes.
- */
+/** Default response timeout. A large network takes seconds per step and minutes to load. */
 export const ANSWER_MS_MAX = 120_000;
-/** Messages that may wait for their answer at the same time. */
+/** Maximum number of messages that are awaiting a response. */
 const WAITING_MAX = 1000;
 
 interface Waiting {
@@ -56,7 +54,7 @@ interface Waiting {
   failed(error: TraciError): void;
 }
 
-/** The result of a step, and the commands before it that SUMO rejected. */
+/** The result of a step, and the errors of the commands in the same message that SUMO rejected. */
 export interface Step extends Observations {
   readonly refused: readonly TraciError[];
 }
@@ -82,14 +80,16 @@ export class TraciClient {
     });
   }
 
-  /** The first exchange. Rejects and ends the connection if SUMO is too old. */
+  /**
+   * Performs the handshake. Rejects and closes the connection if SUMO's TraCI version is too old.
+   */
   async greet(place = 1): Promise<Version> {
     const version = await this.ask(askVersion);
     if (version.api < API_MIN) {
       const { api, software } = version;
       const error = new TraciError(
         'version',
-        `${software} speaks version ${api} of TraCI, but ${API_MIN} is the least (SUMO 1.15)`,
+        `${software} uses TraCI version ${api}, but at least ${API_MIN} (SUMO 1.15) is required`,
       );
       this.#fail(error, true);
       throw error;
@@ -98,19 +98,27 @@ export class TraciClient {
     return version;
   }
 
-  /** Rejects with `TraciError` when SUMO rejects the command or the connection fails. */
+  /**
+   * Sends one command. Rejects with `TraciError` if SUMO rejects the command or the connection
+   * fails.
+   */
   async ask<T>(command: Command<T>): Promise<T> {
     const [outcome] = await this.askAll([command] as const);
     if ('refused' in outcome) throw outcome.refused;
     return outcome.value;
   }
 
-  /** Sends several commands in one message. Rejects only when the connection fails. */
+  /**
+   * Sends several commands in one message. A command that SUMO rejects is returned as an outcome
+   * and does not reject the promise.
+   */
   askAll<const C extends readonly Command<unknown>[]>(commands: C): Promise<OutcomesOf<C>> {
     return new Promise((resolve, reject) => {
       if (this.#end) return reject(this.#end);
       if (this.#waiting.length >= WAITING_MAX) {
-        return reject(new TraciError('tooLong', `${WAITING_MAX} messages wait for an answer`));
+        return reject(
+          new TraciError('tooLong', `${WAITING_MAX} messages are already awaiting a response`),
+        );
       }
       const message = messageOf(commands.map(({ bytes }) => bytes));
       this.#waiting.push({
@@ -123,22 +131,26 @@ export class TraciClient {
     });
   }
 
-  /** Runs these commands and then one step, or all steps up to an instant, in one message. */
+  /**
+   * Sends these commands in one message with a step command, which runs one step or all steps up to
+   * `timeS`.
+   */
   async step(before: readonly Command<unknown>[] = [], timeS = 0): Promise<Step> {
     const outcomes = await this.askAll([...before, stepTo(timeS)]);
     const refused = outcomes.flatMap((outcome) => ('refused' in outcome ? [outcome.refused] : []));
     const last = outcomes.at(-1);
-    if (!last || 'refused' in last) throw last?.refused ?? new TraciError('refused', 'no step');
+    if (!last || 'refused' in last)
+      throw last?.refused ?? new TraciError('refused', 'no response to the step command');
     return { ...(last.value as Observations), refused };
   }
 
-  /** Ends the simulation. Resolves with whether SUMO confirmed it. */
+  /** Closes the simulation. Resolves with true if SUMO acknowledged the command. */
   async close(): Promise<boolean> {
     const isTaken = await this.ask(closeSimulation).then(
       () => true,
       () => false,
     );
-    this.#fail(new TraciError('closed', 'this client has closed the simulation'), true);
+    this.#fail(new TraciError('closed', 'the client has closed the simulation'), true);
     return isTaken;
   }
 
@@ -153,20 +165,23 @@ export class TraciClient {
 
   #answer(message: Uint8Array): void {
     const waiting = this.#waiting[0];
-    if (!waiting) throw new TraciError('malformed', 'SUMO answers a question that nobody asked');
+    if (!waiting) throw new TraciError('malformed', 'received an unsolicited response from SUMO');
     const outcomes = readAnswers(message, waiting.commands);
     this.#waiting.shift();
     this.#wait();
     waiting.answered(outcomes);
   }
 
-  /** Starts the time limit of the oldest request. */
+  /** Restarts the response timeout for the oldest pending request. */
   #wait(): void {
     clearTimeout(this.#patience);
     const command = this.#waiting[0]?.commands.at(-1)?.name;
     if (command === undefined) return;
     this.#patience = setTimeout(() => {
-      this.#fail(new TraciError('late', `no answer in ${this.#answerMsMax} ms`, { command }), true);
+      this.#fail(
+        new TraciError('late', `no response within ${this.#answerMsMax} ms`, { command }),
+        true,
+      );
     }, this.#answerMsMax);
   }
 

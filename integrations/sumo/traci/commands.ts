@@ -1,7 +1,7 @@
 /**
- * The commands for SUMO, and how their answers are read. One message may carry many commands. SUMO
- * runs them in order and answers in one message, so that lamps, new subscriptions and the step
- * together cost one round trip.
+ * Defines the TraCI commands and parses their responses. One message may contain many commands.
+ * SUMO executes them in order and responds with one message, so lamp changes, new subscriptions and
+ * the step together cost one round trip.
  */
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { TraciError } from './error.ts';
@@ -17,28 +17,30 @@ import {
   type Variables,
 } from './variables.ts';
 
-/** A command for SUMO, and the type of its answer. */
+/** A TraCI command whose response has type `T`. */
 export interface Command<T> {
-  /** In words, for errors. */
+  /** A description of the command, for error messages. */
   readonly name: string;
   readonly code: number;
-  /** Its block of a message. */
+  /** The encoded command. */
   readonly bytes: Uint8Array;
-  /** The code of an answer that may follow even when SUMO rejects the command. */
+  /** Code of a response that may follow the status even if SUMO rejects the command. */
   readonly answerCode?: number;
-  /** Reads what follows a successful status. */
+  /** Parses the response that follows a successful status. */
   read(reader: ByteReader): T;
 }
 
-/** The result of a command. */
+/** The result of a command: its value, or the error if SUMO rejected it. */
 export type Outcome<T> = { readonly value: T } | { readonly refused: TraciError };
 
-/** The result types of these commands. */
+/** Maps a tuple of commands to the tuple of their outcomes. */
 export type OutcomesOf<C extends readonly Command<unknown>[]> = {
   readonly [K in keyof C]: C[K] extends Command<infer T> ? Outcome<T> : never;
 };
 
-/** The answers to the commands of one message. Throws `TraciError` if they are malformed. */
+/**
+ * Parses the responses to the commands of one message. Throws `TraciError` if they are malformed.
+ */
 export const readAnswers = <C extends readonly Command<unknown>[]>(
   message: Uint8Array,
   commands: C,
@@ -46,7 +48,7 @@ export const readAnswers = <C extends readonly Command<unknown>[]>(
   const reader = new ByteReader(message);
   const outcomes = commands.map((command) => readOutcome(reader, command));
   reader.command = '';
-  if (reader.left > 0) reader.fail(`${reader.left} bytes more than the answers`);
+  if (reader.left > 0) reader.fail(`${reader.left} unexpected bytes after the last response`);
   return outcomes as unknown as OutcomesOf<C>;
 };
 
@@ -54,11 +56,12 @@ const readOutcome = (reader: ByteReader, command: Command<unknown>): Outcome<unk
   reader.command = command.name;
   reader.variable = '';
   const status = reader.block((code) => {
-    if (code !== command.code) reader.fail(`status of ${hex(code)}, not of ${hex(command.code)}`);
+    if (code !== command.code)
+      reader.fail(`received the status of command ${hex(code)}, expected ${hex(command.code)}`);
     return { result: reader.unsignedByte(), description: reader.text() };
   });
   if (status.result === 0) return { value: command.read(reader) };
-  // SUMO also sends the answer of a rejected subscription, with the reason repeated.
+  // SUMO sends a response even for a rejected subscription, and repeats the error in it.
   if (command.answerCode !== undefined && reader.nextCode() === command.answerCode) {
     command.read(reader);
   }
@@ -67,7 +70,7 @@ const readOutcome = (reader: ByteReader, command: Command<unknown>): Outcome<unk
 };
 
 export interface Version {
-  /** Increases with each change of TraCI. */
+  /** The TraCI API version, which increases with each protocol change. */
   readonly api: number;
   /** The name and version of SUMO. */
   readonly software: string;
@@ -79,14 +82,17 @@ export const askVersion: Command<Version> = {
   bytes: new ByteWriter().block(0x00),
   read: (reader) =>
     reader.block((code) => {
-      if (code !== 0x00) reader.fail(`${hex(code)} is no answer to a version`);
+      if (code !== 0x00) reader.fail(`${hex(code)} is not a version response`);
       return { api: reader.integer(), software: reader.text() };
     }),
 };
 
 const nothing = () => undefined;
 
-/** The order of this client among several; must be the first command after the version. */
+/**
+ * Sets this client's execution order among several clients. It must directly follow the version
+ * command.
+ */
 export const setOrder = (place: number): Command<undefined> => ({
   name: 'order',
   code: 0x03,
@@ -94,7 +100,7 @@ export const setOrder = (place: number): Command<undefined> => ({
   read: nothing,
 });
 
-/** One step, or all steps up to an instant. */
+/** Runs one simulation step, or all steps up to `timeS`. */
 export const stepTo = (timeS = 0): Command<Observations> => ({
   name: timeS === 0 ? 'step' : `step to ${timeS} s`,
   code: 0x02,
@@ -102,7 +108,7 @@ export const stepTo = (timeS = 0): Command<Observations> => ({
   read: readObservations,
 });
 
-/** Ends the simulation. */
+/** Closes the simulation. */
 export const closeSimulation: Command<undefined> = {
   name: 'close',
   code: 0x7f,
@@ -110,7 +116,7 @@ export const closeSimulation: Command<undefined> = {
   read: nothing,
 };
 
-/** Requests one value of one object. */
+/** Retrieves one variable of one object. */
 export const get = <V extends Variables, K extends keyof V & string>(
   { name, number, variables }: Domain<V>,
   key: K,
@@ -127,7 +133,8 @@ export const get = <V extends Variables, K extends keyof V & string>(
     read: (reader) =>
       reader.block((code) => {
         const isAnswer = code === 0xb0 + number && reader.unsignedByte() === variable;
-        if (!isAnswer || reader.text() !== id) reader.fail('the answer is to another question');
+        if (!isAnswer || reader.text() !== id)
+          reader.fail('the response does not match the request');
         return readValue(reader, type);
       }),
   };
@@ -136,7 +143,7 @@ export const get = <V extends Variables, K extends keyof V & string>(
 type Settings = typeof trafficLightSettings;
 type SettingOf<K extends keyof Settings> = Settings[K] extends Setting<infer T> ? T : never;
 
-/** Sets one value of a traffic light. */
+/** Sets one variable of a traffic light. */
 export const setTrafficLight = <K extends keyof Settings>(
   id: string,
   key: K,

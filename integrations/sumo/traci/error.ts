@@ -1,29 +1,30 @@
 /**
- * The one error type for the connection to SUMO, with its kind and its place. Callers can tell a
- * rejected command, after which the simulation goes on, from a broken stream, after which it
- * cannot.
+ * The error type of the TraCI connection, with its kind and location. The kind lets callers
+ * distinguish a rejected command, after which the simulation continues, from a broken stream, which
+ * is fatal.
  */
 
 /**
- * - `malformed`: an answer violates the protocol; nothing after it can be read.
- * - `tooLong`: a message is longer than this client sends or accepts.
- * - `refused`: SUMO understood a command and rejected it; everything else goes on.
- * - `late`: SUMO did not answer in time.
- * - `closed`: the connection has ended.
- * - `version`: SUMO speaks another version of TraCI.
+ * The kind of a `TraciError`:
+ * - `malformed`: a response violates the protocol, and the rest of the stream cannot be parsed.
+ * - `tooLong`: a message exceeds this client's size limit, or too many messages are pending.
+ * - `refused`: SUMO rejected a command; the connection remains usable.
+ * - `late`: SUMO did not respond in time.
+ * - `closed`: the connection is closed.
+ * - `version`: SUMO uses an unsupported TraCI version.
  */
 export type TraciFault = 'malformed' | 'tooLong' | 'refused' | 'late' | 'closed' | 'version';
 
-/** Where in an answer the error is. */
+/** The location of an error within a response. */
 export interface TraciPlace {
-  /** The command, in words. */
+  /** A description of the command. */
   readonly command?: string;
   readonly variable?: string;
-  /** In bytes, from the start of the message after its length. */
+  /** Byte offset from the start of the message, excluding the length header. */
   readonly offset?: number;
 }
 
-/** The only error that this client throws and rejects with. */
+/** The only error type that the TraCI client throws or rejects with. */
 export class TraciError extends Error {
   override readonly name = 'TraciError';
   readonly fault: TraciFault;

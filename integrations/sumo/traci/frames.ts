@@ -1,22 +1,25 @@
 /**
- * Splits the stream from SUMO into messages, and joins commands into messages. A message begins
- * with its length in four bytes, themselves included, and its blocks follow. The stream arrives in
- * pieces of any size.
+ * Frames TraCI messages: splits the stream from SUMO into messages, and joins commands into
+ * messages. A message starts with a four-byte length, which includes the length field itself,
+ * followed by its commands. The stream may arrive in chunks of any size.
  */
 import { TraciError } from './error.ts';
 
 const HEAD_BYTES = 4;
 /**
- * The longest message that is sent or accepted. A step of SUMO with a hundred thousand subscribed
- * vehicles takes a tenth of it; a longer length means that the position in the stream is lost.
+ * Maximum size of a sent or received message. A step with 100,000 subscribed vehicles needs a tenth
+ * of this, so a larger length means that the stream is out of sync.
  */
 export const MESSAGE_BYTES_MAX = 256 * 1024 * 1024;
 
-/** The bytes of one message. */
+/** Encodes commands as one length-prefixed message. */
 export const messageOf = (blocks: readonly Uint8Array[]): Uint8Array => {
   const length = blocks.reduce((sum, block) => sum + block.length, HEAD_BYTES);
   if (length > MESSAGE_BYTES_MAX) {
-    throw new TraciError('tooLong', `${blocks.length} commands of ${length} bytes in one message`);
+    throw new TraciError(
+      'tooLong',
+      `a message with ${blocks.length} commands and ${length} bytes exceeds the size limit`,
+    );
   }
   const message = new Uint8Array(length);
   new DataView(message.buffer).setInt32(0, length);
@@ -28,13 +31,13 @@ export const messageOf = (blocks: readonly Uint8Array[]): Uint8Array => {
   return message;
 };
 
-/** Reads the messages of one stream. */
+/** Reassembles messages from the chunks of one stream. */
 export class MessageReader {
   readonly #bytesMax: number;
   #head = new Uint8Array(HEAD_BYTES);
   #headBytes = 0;
   #parts: Uint8Array[] = [];
-  /** The remaining bytes of the message whose length has been read. */
+  /** Number of bytes still missing from the current message's body. */
   #missing = 0;
 
   constructor(bytesMax = MESSAGE_BYTES_MAX) {
@@ -42,8 +45,8 @@ export class MessageReader {
   }
 
   /**
-   * Passes each message that `chunk` completes to `deliver`, without its length. Throws `TraciError`
-   * for an impossible length; the stream cannot be read any further then.
+   * Calls `deliver` with each message that `chunk` completes, without its length header. Throws
+   * `TraciError` on an invalid length, after which the stream is unusable.
    */
   read(chunk: Uint8Array, deliver: (message: Uint8Array) => void): void {
     let rest = chunk;
@@ -63,8 +66,10 @@ export class MessageReader {
     this.#headBytes += taken;
     if (this.#headBytes === HEAD_BYTES) {
       const length = new DataView(this.#head.buffer).getInt32(0);
-      if (length < HEAD_BYTES) throw new TraciError('malformed', `a message of ${length} bytes`);
-      if (length > this.#bytesMax) throw new TraciError('tooLong', `a message of ${length} bytes`);
+      if (length < HEAD_BYTES)
+        throw new TraciError('malformed', `invalid message length of ${length} bytes`);
+      if (length > this.#bytesMax)
+        throw new TraciError('tooLong', `a message of ${length} bytes exceeds the size limit`);
       this.#missing = length - HEAD_BYTES;
     }
     return chunk.subarray(taken);

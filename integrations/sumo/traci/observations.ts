@@ -1,20 +1,21 @@
 /**
- * Reads the values that SUMO sends after a step or a subscription. A watch is a typed subscription:
- * it makes the commands and finds its values in the answers.
+ * Parses the subscription results that SUMO sends after a step or a subscribe command. A
+ * `Subscription` is typed: it builds the subscribe commands and extracts its values from the
+ * results.
  */
 import { type ByteReader, ByteWriter } from './bytes.ts';
 import type { Command } from './commands.ts';
 import { hex, readValue, text } from './value-types.ts';
 import { type Domain, domainOf, type ValuesOf, type Variables } from './variables.ts';
 
-/** The values of one object. */
+/** The subscribed values of one object. */
 export interface Observed {
   readonly domain: Domain;
   readonly id: string;
   readonly values: Readonly<Record<string, unknown>>;
 }
 
-/** The objects around another one. */
+/** The result of a context subscription: the objects around a centre object. */
 export interface Surroundings {
   readonly centre: Domain;
   readonly id: string;
@@ -24,23 +25,28 @@ export interface Surroundings {
 export interface Observations {
   readonly observed: readonly Observed[];
   readonly surroundings: readonly Surroundings[];
-  /** Values that SUMO could not give, in words. */
+  /** Error messages for the variables that SUMO could not return. */
   readonly troubles: readonly string[];
 }
 
-/** A subscription to these variables for objects of one domain. */
+/** A subscription to a set of variables for objects of one domain. */
 export interface Watch<T> {
   /** Subscribes to one object. */
   on(id: string): Command<Observations>;
-  /** Subscribes to all objects within `rangeM` of an object of the domain `centre`. */
+  /**
+   * Subscribes to all objects within `rangeM` of an object in the domain `centre` (context
+   * subscription).
+   */
   around(centre: Domain, id: string, rangeM: number): Command<Observations>;
-  /** The values of each subscribed object, by id. */
+  /** Returns the values of each subscribed object, by id. */
   in(observations: Observations): ReadonlyMap<string, T>;
-  /** The values of each object around a centre, by id. */
+  /** Returns the values of each object in a context subscription, by id. */
   near(observations: Observations, centre: Domain, id: string): ReadonlyMap<string, T>;
 }
 
-/** Begin and end of a subscription that lasts as long as its object. */
+/**
+ * TraCI's special begin and end time for a subscription that lasts as long as its object exists.
+ */
 const FOR_EVER = -1_073_741_824;
 
 export const watch = <V extends Variables, K extends keyof V & string>(
@@ -65,7 +71,7 @@ export const watch = <V extends Variables, K extends keyof V & string>(
     on: (id) => {
       const code = 0xd0 + domain.number;
       return {
-        name: `watch ${domain.name} ${id}`,
+        name: `subscribe to ${domain.name} ${id}`,
         code,
         bytes: write(head(id)).block(code),
         answerCode: 0xe0 + domain.number,
@@ -78,7 +84,7 @@ export const watch = <V extends Variables, K extends keyof V & string>(
         .unsignedByte(0xa0 + domain.number)
         .double(rangeM);
       return {
-        name: `watch each ${domain.name} around ${centre.name} ${id}`,
+        name: `subscribe to each ${domain.name} around ${centre.name} ${id}`,
         code,
         bytes: write(writer).block(code),
         answerCode: 0x90 + centre.number,
@@ -109,10 +115,10 @@ const readOne = (reader: ByteReader): Observations => {
   return draft;
 };
 
-/** The answers after the status of a step, with their count in front. */
+/** Parses the count-prefixed subscription results that follow the status of a step. */
 export const readObservations = (reader: ByteReader): Observations => {
   const draft = newDraft();
-  // The shortest answer has a length, a code, an empty id and no variable.
+  // The shortest result has 7 bytes: a length, a code, an empty id and a variable count of zero.
   for (let left = reader.count(7); left > 0; left--) readAnswer(reader, draft);
   return draft;
 };
@@ -122,7 +128,7 @@ const readAnswer = (reader: ByteReader, draft: Draft): void =>
     const domain = domainOf(code);
     const family = code & 0xf0;
     if (!domain || (family !== 0xe0 && family !== 0x90)) {
-      return reader.fail(`${hex(code)} is no answer to a subscription`);
+      return reader.fail(`${hex(code)} is not a subscription response`);
     }
     const id = reader.text();
     if (family === 0x90) readSurroundings(reader, { centre: domain, id }, draft);
@@ -139,7 +145,7 @@ const readSurroundings = (
 ): void => {
   const code = reader.unsignedByte();
   const domain = domainOf(code);
-  if (!domain || (code & 0xf0) !== 0xa0) reader.fail(`${hex(code)} is no domain`);
+  if (!domain || (code & 0xf0) !== 0xa0) reader.fail(`${hex(code)} is not a known domain`);
   const count = reader.unsignedByte();
   const objects: Observed[] = [];
   for (let left = reader.count(4); left > 0; left--) {

@@ -1,10 +1,8 @@
-/** A TCP connection to SUMO for `client.ts`, which handles bytes only. */
+/** The TCP transport for the TraCI client in `client.ts`, which only handles bytes. */
 import { connect, type Socket } from 'node:net';
 import type { OpenPipe } from './client.ts';
 
-/**
- * Connects to a port of this host. Rejects with the system's error when no program listens there.
- */
+/** Connects to a port on localhost. Rejects with the system error if nothing is listening on it. */
 export const connectTo = (port: number): Promise<Socket> =>
   new Promise((resolve, reject) => {
     const socket = connect({ host: '127.0.0.1', port, noDelay: true });
@@ -15,13 +13,13 @@ export const connectTo = (port: number): Promise<Socket> =>
   });
 
 /**
- * Wraps a connected socket. `explain` gives the reason of its end, which the starter of SUMO knows
- * better than the socket.
+ * Wraps a connected socket as a `Pipe`. `explain` supplies the reason for a disconnect, because the
+ * owner of the SUMO process has more detail than the socket.
  */
 export const pipeOver =
   (socket: Socket, explain: (why: string) => Promise<string>): OpenPipe =>
   (listener) => {
-    let why = 'SUMO has ended the connection';
+    let why = 'SUMO closed the connection';
     let isOurs = false;
     socket
       .on('data', (bytes) => listener.received(bytes))

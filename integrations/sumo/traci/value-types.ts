@@ -1,22 +1,22 @@
 /**
- * The value types of TraCI, each with its tag and its TypeScript type. Compound values have a
- * different layout for each variable; only those in use are described.
+ * The TraCI data types, each with its type tag and its TypeScript type. The layout of a compound
+ * value depends on the variable; only the layouts in use are defined.
  */
 import type { ByteReader, ByteWriter } from './bytes.ts';
 
 export interface ValueType<T> {
   readonly name: string;
   readonly tag: number;
-  /** Reads a value whose tag has been read. */
+  /** Reads a value whose type tag has already been consumed. */
   read(reader: ByteReader): T;
 }
 
-/** A type whose values can also be set. */
+/** A TraCI data type that can also be written. */
 export interface WritableType<T> extends ValueType<T> {
   write(writer: ByteWriter, value: T): void;
 }
 
-/** Reads a tag, which must be that of `type`, and the value. */
+/** Reads a type tag and its value. Throws `TraciError` if the tag does not match `type`. */
 export const readValue = <T>(reader: ByteReader, type: ValueType<T>): T => {
   const start = reader.offset;
   const tag = reader.unsignedByte();
@@ -46,14 +46,14 @@ export const double: WritableType<number> = {
 };
 
 export const text: WritableType<string> = {
-  name: 'a text',
+  name: 'a string',
   tag: 0x0c,
   read: (reader) => reader.text(),
   write: (writer, value) => writer.text(value),
 };
 
 export const texts: ValueType<string[]> = {
-  name: 'a list of texts',
+  name: 'a string list',
   tag: 0x0e,
   read: (reader) => reader.texts(),
 };
@@ -70,23 +70,28 @@ export const position: ValueType<readonly [x: number, y: number]> = {
   read: (reader) => [reader.double(), reader.double()],
 };
 
-/** A compound value: the number of its parts, then each part with its tag. */
+/**
+ * Defines a compound type, which is encoded as a component count followed by the tagged components.
+ */
 const compound = <T>(
   name: string,
   read: (reader: ByteReader, parts: number) => T,
 ): ValueType<T> => ({
   name,
   tag: 0x0f,
-  // A part has at least a tag and one byte.
+  // Each component has at least a tag and one byte.
   read: (reader) => read(reader, reader.count(2)),
 });
 
-/** Reads a part that gives the number of parts after it, each of at least `bytesMin` bytes. */
+/**
+ * Reads a count component and checks that this many items of at least `bytesMin` bytes fit in the
+ * message.
+ */
 const countPart = (reader: ByteReader, bytesMin: number): number => {
   const start = reader.offset;
   const count = readValue(reader, integer);
   if (count < 0 || count * bytesMin > reader.left) {
-    reader.fail(`${count} parts of ${bytesMin} bytes or more do not fit`, start);
+    reader.fail(`${count} items of at least ${bytesMin} bytes do not fit in the message`, start);
   }
   return count;
 };
@@ -98,35 +103,37 @@ const repeat = <T>(count: number, read: () => T): T[] => {
 };
 
 const wholeOf = (reader: ByteReader, parts: number, expected: number): void => {
-  if (parts !== expected) reader.fail(`has ${parts} parts instead of ${expected}`);
+  if (parts !== expected) reader.fail(`expected ${expected} components, but found ${parts}`);
 };
 
-/** A traffic light ahead of a vehicle. */
+/** An upcoming traffic light on a vehicle's route. */
 export interface SignalAhead {
   readonly light: string;
   readonly link: number;
   readonly distanceM: number;
-  /** A letter of SUMO's light states. */
+  /** The link's current state character, such as `G` or `r`. */
   readonly state: string;
 }
 
-export const signalsAhead: ValueType<SignalAhead[]> = compound('the signals ahead', (reader) =>
-  repeat(countPart(reader, 22), () => ({
-    light: readValue(reader, text),
-    link: readValue(reader, integer),
-    distanceM: readValue(reader, double),
-    state: String.fromCharCode(readValue(reader, signedByte)),
-  })),
+export const signalsAhead: ValueType<SignalAhead[]> = compound(
+  'a list of upcoming traffic lights',
+  (reader) =>
+    repeat(countPart(reader, 22), () => ({
+      light: readValue(reader, text),
+      link: readValue(reader, integer),
+      distanceM: readValue(reader, double),
+      state: String.fromCharCode(readValue(reader, signedByte)),
+    })),
 );
 
-/** A movement that an index of a light's state controls. Missing lanes are empty strings. */
+/** A connection that a traffic light's link index controls. Missing lanes are empty strings. */
 export interface ControlledLink {
   readonly from: string;
   readonly to: string;
   readonly via: string;
 }
 
-/** The movements of each index. */
+/** The controlled connections of a traffic light, by link index. */
 export const controlledLinks: ValueType<ControlledLink[][]> = compound('links', (reader) =>
   repeat(countPart(reader, 5), () =>
     repeat(countPart(reader, 5), () => {
@@ -143,22 +150,22 @@ export interface LightPhase {
   readonly state: string;
   readonly minS: number;
   readonly maxS: number;
-  /** Indices of the phases that may follow; empty means the next one. */
+  /** Indices of the phases that may follow. If empty, the next phase in the list follows. */
   readonly next: readonly number[];
   readonly name: string;
 }
 
 export interface LightProgram {
   readonly id: string;
-  /** 0 static, 3 actuated, 4 delay-based. */
+  /** Program type: 0 is static, 3 is actuated, 4 is delay-based. */
   readonly type: number;
-  /** The present phase. */
+  /** Index of the current phase. */
   readonly phase: number;
   readonly phases: readonly LightPhase[];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const nextPhases = compound('the phases that may follow', (reader, parts) =>
+const nextPhases = compound('a list of next phases', (reader, parts) =>
   repeat(parts, () => readValue(reader, integer)),
 );
 
@@ -209,18 +216,20 @@ export interface LoopVehicle {
   readonly id: string;
   readonly lengthM: number;
   readonly enteredS: number;
-  /** Undefined while the vehicle is still there. */
+  /** The time at which the vehicle left the loop. Undefined while it is still on the loop. */
   readonly leftS?: number;
   readonly type: string;
 }
 
-export const loopVehicles: ValueType<LoopVehicle[]> = compound('vehicles on a loop', (reader) =>
-  repeat(countPart(reader, 37), () => {
-    const id = readValue(reader, text);
-    const lengthM = readValue(reader, double);
-    const enteredS = readValue(reader, double);
-    const leftS = readValue(reader, double);
-    const type = readValue(reader, text);
-    return { id, lengthM, enteredS, ...(leftS >= 0 && { leftS }), type };
-  }),
+export const loopVehicles: ValueType<LoopVehicle[]> = compound(
+  'induction loop vehicle data',
+  (reader) =>
+    repeat(countPart(reader, 37), () => {
+      const id = readValue(reader, text);
+      const lengthM = readValue(reader, double);
+      const enteredS = readValue(reader, double);
+      const leftS = readValue(reader, double);
+      const type = readValue(reader, text);
+      return { id, lengthM, enteredS, ...(leftS >= 0 && { leftS }), type };
+    }),
 );

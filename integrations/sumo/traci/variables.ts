@@ -1,11 +1,11 @@
 /**
- * The table of SUMO's variables: domains of objects, and their variables with code and type
- * (https://sumo.dlr.de/docs/TraCI.html). The table gives the type of each answer, and an answer of
- * another type is an error where it is read, not where it is used.
+ * The table of TraCI domains and their variables, each with its code and type
+ * (https://sumo.dlr.de/docs/TraCI.html). The table defines the type of each response, so a type
+ * mismatch fails during parsing rather than where the value is used.
  *
- * All codes of a domain follow from its number in the protocol: 0xa0 requests a value, 0xb0
- * answers, 0xc0 sets, 0xd0 subscribes and 0xe0 answers that; 0x80 and 0x90 do the same for the
- * objects around another one.
+ * A domain's command codes are its number plus a base: 0xa0 for get, 0xb0 for the get response,
+ * 0xc0 for set, 0xd0 for subscribe and 0xe0 for the subscription response. Context subscriptions
+ * use 0x80 and 0x90.
  */
 import {
   controlledLinks,
@@ -26,7 +26,7 @@ export interface Variable<T> {
   readonly type: ValueType<T>;
 }
 
-/** A value that can be set by this code but not read. */
+/** A variable code for set commands. It cannot be used to read the value. */
 export interface Setting<T> {
   readonly code: number;
   readonly type: WritableType<T>;
@@ -34,7 +34,7 @@ export interface Setting<T> {
 
 export type Variables = Readonly<Record<string, Variable<unknown>>>;
 
-/** The values of these variables. */
+/** Maps a table of variables to the types of their values. */
 export type ValuesOf<V extends Variables, K extends keyof V = keyof V> = {
   readonly [N in K]: V[N] extends Variable<infer T> ? T : never;
 };
@@ -66,9 +66,9 @@ export const inductionLoop = domain('induction loop', 0x0, {
   vehicles: variable(0x10, integer),
   meanSpeedMps: variable(0x11, double),
   vehicleIds: variable(0x12, texts),
-  /** In percent of the last step. */
+  /** Percentage of the last step during which the loop was occupied. */
   occupancyPercent: variable(0x13, double),
-  /** Since the last vehicle left; 0 while one is there. */
+  /** Time since the last vehicle left the loop; 0 while the loop is occupied. */
   sinceDetectionS: variable(0x16, double),
   vehicleData: variable(0x17, loopVehicles),
   positionM: variable(0x42, double),
@@ -87,9 +87,9 @@ export const trafficLight = domain('traffic light', 0x2, {
   nextSwitchS: variable(0x2d, double),
 });
 
-/** The values of a traffic light that can be set. */
+/** The traffic light variables that can be set. */
 export const trafficLightSettings = {
-  /** All links at once, until another program is set. */
+  /** The state string of all links. It stays in effect until another program is set. */
   state: setting(0x20, text),
   phase: setting(0x22, integer),
   program: setting(0x23, text),
@@ -137,7 +137,7 @@ export const person = domain('person', 0xe, {
   ids: variable(0x00, texts),
   speedMps: variable(0x40, double),
   edge: variable(0x50, text),
-  /** The next edge of a walk; empty where there is none. */
+  /** The next edge of the person's walk, or the empty string if there is none. */
   nextEdge: variable(0xc1, text),
 });
 
@@ -146,7 +146,7 @@ export const junction = domain('junction', 0x9, {
   position: variable(0x42, position),
 });
 
-/** The simulation itself, with an empty id. Lists are of the last step. */
+/** The simulation domain, whose object id is the empty string. Its lists refer to the last step. */
 export const simulation = domain('simulation', 0xb, {
   timeS: variable(0x66, double),
   loaded: variable(0x72, texts),
@@ -155,7 +155,7 @@ export const simulation = domain('simulation', 0xb, {
   teleportEnded: variable(0x78, texts),
   arrived: variable(0x7a, texts),
   stepS: variable(0x7b, double),
-  /** Vehicles that are driving or have yet to start. */
+  /** Number of vehicles that are running or have yet to depart. */
   expected: variable(0x7d, integer),
   colliding: variable(0x81, texts),
   emergencyStopping: variable(0x8a, texts),
@@ -181,5 +181,5 @@ const domains: ReadonlyMap<number, Domain> = new Map(
   ),
 );
 
-/** The domain of an answer, by the lower half of its code. */
+/** Returns the domain of a response, which is encoded in the low four bits of its code. */
 export const domainOf = (code: number): Domain | undefined => domains.get(code & 0x0f);
