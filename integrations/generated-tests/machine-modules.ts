@@ -1,6 +1,6 @@
 /**
- * Finds the machines to generate tests for: Greenwave's own, and those exported by a user's
- * module.
+ * Finds the machines to generate tests for: Greenwave's built-in machines and the machines that a
+ * user's module exports.
  */
 
 import { existsSync } from 'node:fs';
@@ -16,7 +16,7 @@ import {
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import type { SourceOptions } from '../../simulation/test-generator/test-source.ts';
 
-/** A machine, and where a generated test finds it. */
+/** A machine under test, together with the import details that its generated test file needs. */
 export interface Origin extends SourceOptions {
   readonly subject: TestableMachine;
 }
@@ -38,8 +38,8 @@ export const originOfOwnMachine = (subject: TestableMachine, output: string): Or
 });
 
 /**
- * The default events for a machine whose module describes none: one of each type that the machine
- * accepts.
+ * Default event domain for a machine whose module exports none: no input, and the default examples
+ * for each event type that the machine accepts.
  */
 const plain: EventDomain = { starts: { 'a machine': undefined } };
 
@@ -47,14 +47,17 @@ interface MachineModule {
   readonly alphabets?: Readonly<Record<string, EventDomain>>;
 }
 
-/** Checks for members, not for the class: the module may have another copy of XState. */
+/**
+ * Detects a machine by duck typing instead of `instanceof`, because the user's module may load its
+ * own copy of XState.
+ */
 const isMachine = (value: unknown): value is AnyStateMachine =>
   typeof value === 'object' &&
   value !== null &&
   ['root', 'provide', 'getInitialSnapshot'].every((part) => part in value);
 
 export const readMachines = async (path: string, output: string): Promise<Origin[]> => {
-  if (!existsSync(path)) throw new OperatorError(`${path}: there is no such file`);
+  if (!existsSync(path)) throw new OperatorError(`${path}: no such file`);
   const module = (await import(pathToFileURL(resolve(path)).href).catch((error: Error) => {
     throw new OperatorError(`${path} cannot be loaded: ${error.message}`);
   })) as MachineModule & Readonly<Record<string, unknown>>;
@@ -63,7 +66,7 @@ export const readMachines = async (path: string, output: string): Promise<Origin
   );
   if (machines.length === 0) {
     throw new OperatorError(
-      `${path} exports no machine: export what createMachine() gives by a name`,
+      `${path} exports no machine: export the result of createMachine() as a named export`,
     );
   }
   return machines.map(([exported, machine]) => {
@@ -80,7 +83,10 @@ export const readMachines = async (path: string, output: string): Promise<Origin
   });
 };
 
-/** Machines by name, or all that a module exports. */
+/**
+ * Resolves each argument to machines: a name selects a built-in machine, and a path selects every
+ * machine that the module exports. An empty list selects all built-in machines.
+ */
 export const findMachines = async (names: readonly string[], output: string): Promise<Origin[]> => {
   const unknown = names.filter(
     (name) => !isModule(name) && !allMachines.some((one) => one.name === name),
@@ -88,7 +94,8 @@ export const findMachines = async (names: readonly string[], output: string): Pr
   if (unknown.length > 0) {
     const known = allMachines.map(({ name }) => name).join(', ');
     throw new OperatorError(
-      `no machine ${unknown.join(', ')}; there are ${known}; a module is named by its path, ./machine.js`,
+      `unknown machine ${unknown.join(', ')}; the built-in machines are ${known}; ` +
+        'to load a module, specify its path, such as ./machine.js',
     );
   }
   const modules = await Promise.all(

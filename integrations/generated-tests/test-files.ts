@@ -1,4 +1,7 @@
-/** Generates the test files and the coverage chart of XState machines, without writing them. */
+/**
+ * Generates the contents of the test files and of the coverage file for XState machines. Writes
+ * nothing to disk.
+ */
 
 import { join } from 'node:path';
 import { type GeneratedFiles, readOrEmpty } from '../../runtime/files/generated-files.ts';
@@ -13,7 +16,10 @@ export interface GeneratedTests {
   readonly files: GeneratedFiles;
 }
 
-/** `output` is the directory of the tests; `chart` is the path of the coverage file for the web UI. */
+/**
+ * Generates a test suite for each machine. `output` is the test directory, and `chart` is the path
+ * of the optional coverage file for the web UI.
+ */
 export const generateTests = (
   origins: readonly Origin[],
   { output, chart }: { readonly output: string; readonly chart?: string },
@@ -33,8 +39,8 @@ export const generateTests = (
 };
 
 /**
- * The coverage for the page: how many cases go through each state and transition. Entries of other
- * machines in the file are kept.
+ * Serialises the coverage file for the web UI, which holds the number of test cases for each state
+ * and transition. Preserves the file's existing entries for other machines.
  */
 const chartText = (all: readonly Generated[], file: string): string => {
   const fresh = all.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
@@ -53,13 +59,14 @@ const chartIn = (file: string): { machine: string }[] => {
     return JSON.parse(text) as { machine: string }[];
   } catch {
     throw new OperatorError(
-      `${file} is there, and no chart of coverage; remove it, or name another`,
+      `${file} exists but is not a coverage file; remove it or specify another file`,
     );
   }
 };
 
 /**
- * Whether everything uncovered has a reason, and no reason is given for something that is covered.
+ * True if every uncovered statechart element is listed as unreachable and no `unreachable` entry is
+ * stale.
  */
 export const isComplete = ({ uncovered, needless }: Coverage): boolean =>
   uncovered.every(({ reason }) => reason !== undefined) && needless.length === 0;

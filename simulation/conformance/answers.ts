@@ -1,34 +1,40 @@
 /**
- * Compares the answers of the node under test with those of the reference node. Where the protocol
- * leaves a choice, so does the comparison. An acknowledgement may name a lower index than the
- * reference node's, though never a lower one than the message it answers contained. A node that has
- * just requested missing entries need not request them again.
+ * Compares the responses of the node under test with those of the reference node. The comparison
+ * permits the same choices as the protocol. An acknowledgement may carry a lower index than the
+ * reference node's, but must cover all entries of the message that it acknowledges. A node that has
+ * just requested missing entries does not have to request them again.
  */
 
 import type { Message, MessageType, Only, Send } from '../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { ReceivedMessage } from './recorder.ts';
 
-/** Message types that are sent only in answer to a message. */
+/** Message types that a node sends only in response to another message. */
 const ANSWERS: ReadonlySet<MessageType> = new Set<MessageType>([
   ...(['election.lean', 'election.vote', 'replica.ack', 'replica.nack', 'lease.grant'] as const),
   ...(['detector.alive', 'detector.vouch'] as const),
 ]);
 
-/** A probe is an answer if it is sent on behalf of another node. */
+/**
+ * True if the message is a response. A probe is a response only if it is sent on behalf of another
+ * node.
+ */
 export const isAnswer = (message: { readonly type: MessageType; readonly for?: unknown }) =>
   ANSWERS.has(message.type) || (message.type === 'detector.probe' && message.for !== undefined);
 
-/** A message that was sent to the node, with the answers expected and received. */
+/** A request sent to the node under test, with the expected and the received responses. */
 export interface Exchange {
   readonly asked: Message;
   readonly expected: readonly Send[];
   readonly received: readonly ReceivedMessage[];
-  /** The node requested missing entries so recently that it need not do so again. */
+  /** True if the node requested missing entries so recently that it may omit another request. */
   readonly hasJustRequestedEntries: boolean;
 }
 
-/** Describes for people what is wrong with an exchange; undefined if nothing is. */
+/**
+ * Describes how the received responses differ from the expected ones. Returns undefined if they
+ * match.
+ */
 export const faultOf = ({
   asked,
   expected,
@@ -50,10 +56,10 @@ export const faultOf = ({
   );
   const answer = did.length > 0 ? did.join(', ') : 'nothing';
   const right = should.length > 0 ? should.join(', ') : 'nothing';
-  return `to ${messageText(asked)} it said ${answer}; the machines say ${right}`;
+  return `in response to ${messageText(asked)}, the node sent ${answer}; expected ${right}`;
 };
 
-/** Whether every expected answer has arrived. */
+/** True if every expected response has arrived. */
 export const isComplete = (exchange: Exchange): boolean =>
   exchange.expected.every((send) =>
     exchange.received.some((answer) => matches(send, answer, exchange.asked)),
@@ -68,17 +74,17 @@ const matches = ({ to, message }: Send, answer: ReceivedMessage, asked: Message)
   if (canonicalJson({ ...fields, index: message.index }) !== canonicalJson(message)) return false;
   if (message.type === 'replica.ack')
     return index >= leastAcknowledged(asked) && index <= message.index;
-  // A node that lost messages before may know of fewer matching entries than the reference node.
+  // A node that lost earlier messages may have a lower match index than the reference node.
   return asked.type === 'detector.beat'
     ? index >= Math.min(asked.commit, message.index) && index <= message.index
     : index === message.index;
 };
 
-/** The lowest index that an acknowledgement of this message may name. */
+/** Returns the lowest index that a valid acknowledgement of the request may carry. */
 const leastAcknowledged = (asked: Message): number =>
   asked.type === 'replica.prepare' ? asked.prevIndex + asked.entries.length : 0;
 
-/** A message without its header. */
+/** Returns the message without its header fields. */
 export const fieldsOf = (message: ReceivedMessage['message']): Message => {
   const { from: _, group: __, incarnation: ___, bytes: ____, at: _____, ...fields } = message;
   return fields as Message;
@@ -87,7 +93,7 @@ export const fieldsOf = (message: ReceivedMessage['message']): Message => {
 const addressText = (to: Send['to']): string =>
   typeof to === 'string' ? to : `${to.host}:${to.port}`;
 
-/** A message as short text. Of lists it shows the length. */
+/** Formats a message on one line. Arrays are replaced by their length. */
 export const messageText = ({ type, ...fields }: Message): string => {
   const shown = Object.entries(fields).map(([name, value]) => {
     const words = Array.isArray(value) ? `${value.length}` : JSON.stringify(value);

@@ -1,6 +1,6 @@
 /**
- * Tests how a voter answers pre-vote and vote requests: with and without a leader, from older and
- * newer terms, and for shorter, longer, older and newer logs.
+ * Tests how a voter responds to pre-vote and vote requests: with and without a leader, for older
+ * and newer terms, and for candidates with shorter, longer, older and newer logs.
  */
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
@@ -25,7 +25,7 @@ export const requestVote = (term: number, end: LogEnd, transfer = false): Messag
   lastIndex: end.lastIndex,
 });
 
-/** Ends of logs that differ from the given one. */
+/** Helpers that derive a candidate's last log term and index from those of the node under test. */
 const behind = ({ lastTerm, lastIndex }: LogEnd) => ({ lastTerm, lastIndex: lastIndex - 1 });
 const longerButOlder = ({ lastTerm, lastIndex }: LogEnd) => ({
   lastTerm: lastTerm - 1,
@@ -36,13 +36,13 @@ const shorterButNewer = ({ lastTerm, lastIndex }: LogEnd) => ({
   lastIndex: lastIndex - 2,
 });
 
-/** From now on this peer leads, and says so in its heartbeat. */
+/** Makes the peer the leader of `term` and sends its first heartbeat as leader. */
 export function* becomeLeader(session: Session, peer: FakePeer, term: number): Script {
   Object.assign(session.cluster, { leader: peer, term });
   yield* exchange(session, peer, session.cluster.beatOf(peer));
 }
 
-/** The leader announces that it no longer leads. */
+/** Makes the leader step down by sending a heartbeat that has no `leader` field. */
 export function* resign(session: Session, ids: readonly RequirementId[] = []): Script {
   const { cluster } = session;
   const leader = cluster.leader as FakePeer;
@@ -50,11 +50,17 @@ export function* resign(session: Session, ids: readonly RequirementId[] = []): S
   yield* checkAnswer(session, ids, leader, cluster.beatOf(leader));
 }
 
-/** The end of the node's log, according to the reference node. */
+/**
+ * Returns the term and index of the last log entry of the reference node, which the node under test
+ * should match.
+ */
 export const logEndOf = ({ reference }: Session): LogEnd =>
   reference?.logEnd ?? { lastTerm: 0, lastIndex: 0 };
 
-/** The cluster loses its leader, and two peers stand for election in the same term. */
+/**
+ * Tests an election in which the leader steps down and two peers become candidates in the same
+ * term.
+ */
 export function* electionInOneTerm(session: Session): Script {
   const { cluster } = session;
   const [a, b] = cluster.peers;
@@ -79,7 +85,7 @@ export function* electionInOneTerm(session: Session): Script {
   yield* checkBeat(session, ['stale', 'enters']);
 }
 
-/** Leadership transfers, and candidates whose logs are newer or longer. */
+/** Tests leadership transfers, and votes for candidates whose logs are newer or longer. */
 export function* electionsByLog(session: Session): Script {
   const { cluster } = session;
   const { log } = cluster;
@@ -107,7 +113,10 @@ export function* electionsByLog(session: Session): Script {
   yield* checkBeat(session, ['follows', 'terms']);
 }
 
-/** The leader falls silent, and later returns. */
+/**
+ * Tests that the node drops a leader that stops sending heartbeats, and follows that leader again
+ * when the heartbeats resume.
+ */
 export function* leaderSilence(session: Session): Script {
   const { cluster, reference } = session;
   const [a] = cluster.peers;
@@ -120,7 +129,11 @@ export function* leaderSilence(session: Session): Script {
       .slice(since)
       .some(({ message }) => message.type === 'detector.beat' && !('leader' in message));
   const isLost = yield* session.until(limitMs, isWithout);
-  session.verdicts.check('silence', isLost, () => `after ${limitMs} ms it still follows ${a.id}`);
+  session.verdicts.check(
+    'silence',
+    isLost,
+    () => `the node still follows ${a.id} after ${limitMs} ms`,
+  );
   reference?.applyFact({ type: 'detector.suspected', peer: a.id, reason: 'silent', phi: 8 });
   cluster.isLeaderSilent = false;
   yield* exchange(session, a, cluster.beatOf(a));

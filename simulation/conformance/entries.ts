@@ -1,13 +1,13 @@
 /**
- * Tests how a voter handles log entries: in order, repeated, after a gap, ahead of its log, and in
- * conflict with it.
+ * Tests how a voter handles log entries that arrive in order, are duplicated, follow a gap, are
+ * ahead of its log, or conflict with its log.
  */
 import { checkAnswer, checkBeat, exchange } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
-/** Waits until the node may request missing entries again. */
+/** Waits until the node's rate limit for requesting missing entries (`repairMs`) has expired. */
 function* waitForRepair(session: Session): Script {
   yield* session.pause(session.cluster.timing.repairMs * 1.3);
 }
@@ -16,7 +16,7 @@ const appendEntries = ({ cluster }: Session, count: number): void => {
   for (let k = 0; k < count; k += 1) cluster.log.append(cluster.term);
 };
 
-/** Entries from one leader. */
+/** Tests log replication under a single leader. */
 export function* entriesInOrder(session: Session): Script {
   const { cluster } = session;
   const { log, term } = cluster;
@@ -37,7 +37,7 @@ export function* entriesInOrder(session: Session): Script {
   yield* checkBeat(session, ['commits']);
   yield* checkAnswer(session, ['acknowledges'], a, prepare(4, 3), 'one');
   yield* checkBeat(session, ['commits']);
-  // A message that overtakes another must not be applied before it.
+  // Entries that arrive out of order must not be applied before the entries that precede them.
   yield* waitForRepair(session);
   appendEntries(session, 2);
   yield* checkAnswer(session, ['gap', 'honest'], a, prepare(8, 1));
@@ -46,13 +46,16 @@ export function* entriesInOrder(session: Session): Script {
   yield* checkBeat(session, ['commits']);
 }
 
-/** Entries from a new leader, whose log differs from the node's after the commit index. */
+/**
+ * Tests log replication under a new leader whose log diverges from the node's log after the commit
+ * index.
+ */
 export function* entriesOfNewLeader(session: Session, leader: FakePeer): Script {
   const { cluster } = session;
   const { log, term } = cluster;
   const { commit } = log;
   yield* checkBeat(session, ['anew', 'follows']);
-  // The node has two entries after the commit index. The new leader has only the first of them.
+  // The node has two uncommitted entries, and the new leader has only the first of them.
   yield* checkAnswer(session, ['honest', 'acknowledges'], leader, log.prepare(term, commit, 1));
   log.truncate(commit + 1);
   appendEntries(session, 3);

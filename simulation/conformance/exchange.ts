@@ -1,6 +1,6 @@
 /**
- * Sends a message to the node under test, waits for the answer, and compares it with the reference
- * node's.
+ * Sends a message to the node under test, waits for its responses, and compares them with the
+ * responses of the reference node.
  */
 import type { HeardAs, Message } from '../../protocol/cluster/event.ts';
 import { type Exchange, faultOf, fieldsOf, isAnswer, isComplete, messageText } from './answers.ts';
@@ -11,51 +11,54 @@ import type { RequirementId } from './requirements.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
-/** How long an answer may take after the node has received everything; a disk may be slow. */
+/**
+ * Timeout for a response, measured from when the node has received the request. Allows for a slow
+ * disk.
+ */
 const ANSWER_MS = 2_000;
-/** How much later than due something may arrive, because a host may be busy. */
+/** Grace period for an expected message, because a busy host may delay it. */
 export const PATIENCE_MS = 8_000;
-/** How long to wait for a message that should not come. */
+/** Time to wait before concluding that the node sends no response. */
 const QUIET_MS = 60;
-/** After this many unanswered fences in a row the run ends. */
+/** Number of consecutive unanswered barrier probes after which the run is aborted. */
 const UNANSWERED_MAX = 2;
-/** How often the probe of a fence is sent. */
+/** Maximum number of times that one barrier probe is sent. */
 const TRIES = 3;
 const FENCE_PREFIX = 'conform-fence-';
 
-/** The node no longer answers, so the rest cannot be tested. */
+/** Thrown when the node stops responding, so that the remaining requirements cannot be tested. */
 export class SilentError extends Error {}
 
 const isFence = (one: ReceivedMessage): boolean =>
   isOfType(one, 'detector.alive') && (one.message.for?.startsWith(FENCE_PREFIX) ?? false);
 
 /**
- * Waits until the node has received everything that was sent to it: it has to answer a probe that
- * was sent last. Whatever the node sends after that answer, it sends in knowledge of all earlier
- * messages.
+ * Synchronisation barrier: sends a probe and waits for the response, which proves that the node has
+ * received all earlier messages. Every message that the node sends after that response reflects
+ * those earlier messages.
  */
 export function* fence(session: Session, peer: FakePeer): Script {
   const token = `${FENCE_PREFIX}${peer.counter}`;
   const answers = () =>
     session.received.filter((one) => isOfType(one, 'detector.alive') && one.message.for === token);
   let isAnswered = false;
-  // If a connection cannot be made in time, the messages queued for it are lost.
+  // Retry the probe, because the transport drops queued messages if it cannot connect in time.
   for (let tried = 0; tried < TRIES && !isAnswered; tried += 1) {
     session.send(peer, { type: 'detector.probe', for: token });
     isAnswered = yield* session.until(PATIENCE_MS / TRIES, () => answers().length > 0);
   }
-  session.verdicts.check('probed', isAnswered, () => `nothing in ${PATIENCE_MS} ms`);
+  session.verdicts.check('probed', isAnswered, () => `no response within ${PATIENCE_MS} ms`);
   const [answer] = answers();
   if (answer) session.fence = { counter: answer.counter, at: answer.message.at };
   session.unanswered = isAnswered ? 0 : session.unanswered + 1;
   if (session.unanswered >= UNANSWERED_MAX) {
     throw new SilentError(
-      `it answers no probe any more: ${session.connectionLosses.at(-1) ?? 'silence'}`,
+      `the node stopped responding to probes: ${session.connectionLosses.at(-1) ?? 'timeout'}`,
     );
   }
 }
 
-/** Sends a message and collects the answers to it. */
+/** Sends a message to the node and collects its responses. */
 export function* exchange(
   session: Session,
   peer: FakePeer,
@@ -78,8 +81,8 @@ export function* exchange(
   const lossesBefore = session.connectionLosses.length;
   yield* fence(session, peer);
   if (session.connectionLosses.length > lossesBefore && !isComplete(answers())) {
-    // A message that was lost with its connection is sent again. The same message gets the same
-    // answer.
+    // Resend the message, which may have been lost with the connection. A duplicate message
+    // produces the same response.
     session.send(peer, asked, via);
     yield* fence(session, peer);
   }
@@ -89,7 +92,7 @@ export function* exchange(
   return answers();
 }
 
-/** Sends a message, and checks that the node answers as the reference node does. */
+/** Sends a message and checks that the node responds in the same way as the reference node. */
 export function* checkAnswer(
   session: Session,
   ids: readonly RequirementId[],
@@ -100,7 +103,10 @@ export function* checkAnswer(
   return fault === undefined;
 }
 
-/** The first heartbeat that the node sends after a fence. */
+/**
+ * Returns the first heartbeat that the node sends after it has received all pending messages, or
+ * undefined on timeout.
+ */
 export function* nextBeat(session: Session): Script<HeardAs<'detector.beat'> | undefined> {
   yield* fence(session, session.cluster.peers[0]);
   const beat = () =>
@@ -111,12 +117,15 @@ export function* nextBeat(session: Session): Script<HeardAs<'detector.beat'> | u
 }
 
 /**
- * How many heartbeats to examine on a busy host, where a node may lose its leader and find it again
- * in between.
+ * Maximum number of heartbeats to examine on a busy host, where the node may lose its leader
+ * temporarily.
  */
 const BEATS_MAX = 3;
 
-/** Checks that the next heartbeat shows the same state as the reference node's. */
+/**
+ * Checks that the node's next heartbeat matches the term, leader and log indices of the reference
+ * node.
+ */
 export function* checkBeat(session: Session, ids: readonly RequirementId[]): Script {
   let fault: string | undefined;
   for (let look = 0; look < BEATS_MAX; look += 1) {
@@ -139,6 +148,6 @@ const beatFault = (
     beat.index <= should.index &&
     beat.index >= should.commit;
   if (isRight) return undefined;
-  const words = beat ? messageText(fieldsOf(beat)) : 'no more';
-  return `it beats ${words}; the machines stand at ${JSON.stringify(should)}`;
+  const words = beat ? messageText(fieldsOf(beat)) : 'missing';
+  return `the node's heartbeat is ${words}; expected the state ${JSON.stringify(should)}`;
 };

@@ -1,7 +1,7 @@
 /**
- * The cluster that the node under test joins: two fake peers that announce themselves and send
- * heartbeats as members do, the log of the one that leads, and its term. It keeps running while
- * scripts wait.
+ * The fake cluster that the node under test joins. It consists of two fake peers, which send
+ * announcements and heartbeats like real members, and holds the leader's log and the current term.
+ * The cluster keeps running while test scripts wait.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
@@ -13,29 +13,32 @@ import { LeaderLog } from './leader-log.ts';
 
 export interface FakeClusterOptions {
   readonly clock: Clock;
-  /** Milliseconds since 1970. */
+  /** Returns the Unix time in milliseconds. */
   readonly wall: () => number;
   readonly district: { readonly name: string; readonly contract: Contract };
   readonly seal?: Seal | undefined;
 }
 
-/** The interval at which due announcements and heartbeats are sent. */
+/** Interval at which the cluster checks for announcements and heartbeats that are due. */
 const TICK_MS = 40;
-/** The interval between two announcements of a peer. */
+/** Interval between the announcements of a fake peer. */
 const ANNOUNCE_MS = 500;
-/** Heartbeats wait until an exchange ends, but no longer than this. */
+/** Maximum time for which heartbeats are paused while a test waits for a response. */
 const HOLD_MS = 150;
 
 export class FakeCluster {
   readonly name: string;
   readonly peers: readonly [FakePeer, FakePeer];
   readonly log: LeaderLog;
-  /** The leader and the term, as the peers announce them. */
+  /** The leader and the term that the fake peers announce. */
   leader: FakePeer | null;
   term = 1;
-  /** The last index that the leader announces. It is never beyond what the leader has sent. */
+  /**
+   * The last log index that the leader's heartbeats report. Never exceeds the entries that the
+   * leader has sent.
+   */
   sent = 0;
-  /** The longest time between two heartbeats of a peer. In milliseconds. */
+  /** The longest observed interval between two heartbeats of a fake peer. */
   pauseMs = 0;
   #isLeaderSilent = false;
   #heldMs: number | undefined;
@@ -65,7 +68,10 @@ export class FakeCluster {
     return this.#options.district.contract.timing;
   }
 
-  /** Runs until `end`. `send` sends a message to all; `ticked` is called after each tick. */
+  /**
+   * Sends announcements and heartbeats until `stop` is called. `send` multicasts a message, and
+   * `onTick` is called after each tick.
+   */
   start(send: (peer: FakePeer, message: Message) => void, ticked: () => void): void {
     this.#send = send;
     const tick = () => {
@@ -82,8 +88,8 @@ export class FakeCluster {
   }
 
   /**
-   * Holds heartbeats back during an exchange. Afterwards those that are due are sent at once,
-   * because the next exchange may follow immediately.
+   * Pauses or resumes heartbeats around a request. On resuming, overdue heartbeats are sent
+   * immediately, because the next request may pause them again right away.
    */
   hold(isHeld: boolean): void {
     this.#heldMs = isHeld ? this.#options.clock.now() : undefined;
@@ -94,7 +100,7 @@ export class FakeCluster {
     return this.#heldMs !== undefined;
   }
 
-  /** While it is set, the leader sends no heartbeats, as if it had failed. */
+  /** While true, the leader sends no heartbeats, which simulates a leader failure. */
   set isLeaderSilent(isSilent: boolean) {
     this.#isLeaderSilent = isSilent;
     this.#lastBeatMs = undefined;

@@ -1,4 +1,4 @@
-/** One member of the fake cluster, with its id, incarnation, message counter and address. */
+/** A member of the fake cluster, with its own id, incarnation, message counter and address. */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
@@ -13,14 +13,16 @@ export interface FakePeerOptions {
   readonly group: string;
   readonly district: string;
   readonly clock: Clock;
-  /** Milliseconds since 1970. */
+  /** Returns the Unix time in milliseconds. */
   readonly wall: () => number;
   readonly seal: Seal | undefined;
 }
 
-/** Fields in which a message differs from a regular one of this peer. */
+/**
+ * Overrides for the header or the encoding of a single message, used to send irregular messages.
+ */
 export interface Override extends Partial<Sender> {
-  /** Replaces the JSON object that is sent. */
+  /** Transforms the message's JSON object before it is sent. */
   readonly alter?: (message: Record<string, unknown>) => object;
 }
 
@@ -31,7 +33,7 @@ export class FakePeer {
   readonly id: string;
   readonly store: string;
   readonly incarnation: number;
-  /** The counter of the last message. */
+  /** The counter value of the last message that this peer encoded. */
   counter = 0;
   readonly #options: FakePeerOptions;
   readonly #freshness: FreshnessChallenge | undefined;
@@ -75,7 +77,10 @@ export class FakePeer {
     return this.#port.address;
   }
 
-  /** Encodes a message of this peer, with its next counter. */
+  /**
+   * Encodes a message from this peer. Uses the next counter value unless the override specifies a
+   * counter.
+   */
   bytesOf(message: Message, { alter, ...override }: Override = {}): Uint8Array {
     const { id, group, incarnation, wall, seal } = this.#options;
     if (override.counter === undefined) this.counter += 1;
@@ -103,7 +108,8 @@ export class FakePeer {
   }
 
   /**
-   * In a cluster with keys, a new sender is challenged to prove that its messages are not replayed.
+   * Responds to a replay-protection challenge. In a cluster that uses keys, every new sender must
+   * prove that its messages are fresh.
    */
   #answerChallenge(bytes: Uint8Array): void {
     if (!this.#freshness) return;

@@ -1,6 +1,6 @@
 /**
- * Tests how a node joins a cluster: it announces itself, fetches the replicated state, is admitted,
- * and becomes a voter.
+ * Tests how a node joins a cluster: it announces itself, fetches a snapshot, requests admission and
+ * becomes a voter.
  */
 import type { Message, MessageType } from '../../protocol/cluster/event.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
@@ -9,7 +9,10 @@ import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
-/** No node has announced the address under test, or that node belongs to another cluster. */
+/**
+ * Thrown if no node announces the target address, or if that node already belongs to another
+ * cluster.
+ */
 export class AbsentError extends Error {}
 
 const ofType = <K extends MessageType>({ received }: Session, type: K) =>
@@ -17,13 +20,13 @@ const ofType = <K extends MessageType>({ received }: Session, type: K) =>
 
 const announcements = (session: Session) => ofType(session, 'membership.announce');
 
-/** Waits until a node announces the address and joins the cluster. */
+/** Waits until a node announces the target address and joins the fake cluster. */
 export function* waitForNode(session: Session, waitMs: number): Script {
   const { cluster, recorder, verdicts } = session;
   const { joinAnnounceMs, discoveryMs } = cluster.timing;
   const openedMs = session.now;
   const isMet = yield* session.until(waitMs, () => recorder.subject !== undefined);
-  if (!isMet) throw new AbsentError(`nobody announced it within ${waitMs / 1000} s`);
+  if (!isMet) throw new AbsentError(`no node announced this address within ${waitMs / 1000} s`);
   const isForeign = ({ message }: ReceivedMessage) =>
     message.group !== '' && message.group !== cluster.name;
   const isOurs = (one: ReceivedMessage) => one.message.group === cluster.name;
@@ -33,23 +36,34 @@ export function* waitForNode(session: Session, waitMs: number): Script {
   );
   const foreign = announcements(session).find(isForeign);
   if (foreign) {
-    const remedy = 'start it anew while this runs, or say `expect: 3` in its district file';
-    throw new AbsentError(`it is in a group of its own, ${foreign.message.group}: ${remedy}`);
+    const remedy =
+      'restart it while this command is running, or set `expect: 3` in its district file';
+    throw new AbsentError(
+      `the node already belongs to cluster ${foreign.message.group}: ${remedy}`,
+    );
   }
   const digest = contractDigest(session.options.district.contract);
   const [first] = announcements(session);
   const one = first?.message.contract;
-  verdicts.check('contract', one === digest, () => `it announces ${one}, and not ${digest}`);
+  verdicts.check(
+    'contract',
+    one === digest,
+    () => `the node announced the digest ${one}; expected ${digest}`,
+  );
   session.startReference();
   const isTaken = yield* session.until(PATIENCE_MS, () =>
     announcements(session).some((one) => isOurs(one) && one.message.asks),
   );
-  verdicts.check('group', isTaken, () => `no announcement that asks names ${cluster.name}`);
-  // A node that was running before this began may have sent announcements that were not received.
+  verdicts.check(
+    'group',
+    isTaken,
+    () => `the node sent no announcement for cluster ${cluster.name} with \`asks\` set`,
+  );
+  // If the node started before the test, the test may have missed its first announcements.
   const joining = announcements(session).filter(({ message }) => message.phase === 'joining');
   const isLater = first !== undefined && first.message.at - openedMs > joinAnnounceMs * 2;
   if (isLater || joining.length > 1) checkJoining(session);
-  else verdicts.skip('joins', 'it was there when this began: start it afterwards');
+  else verdicts.skip('joins', 'the node was already running; start it after this command');
 }
 
 const checkJoining = (session: Session): void => {
@@ -60,12 +74,17 @@ const checkJoining = (session: Session): void => {
     settled >= 2 &&
     before.every(({ phase, asks }) => phase === 'joining' && asks) &&
     all[settled]?.asks === true;
-  const words = all.map(({ phase, asks }) => (asks ? `${phase} that asks` : phase));
-  session.verdicts.check('joins', isRight, () => `it announced itself as ${words.join(', ')}`);
+  const words = all.map(({ phase, asks }) => (asks ? `${phase} (with asks)` : phase));
+  session.verdicts.check(
+    'joins',
+    isRight,
+    () => `the node announced the phases ${words.join(', ')}`,
+  );
 };
 
 /**
- * The node follows the leader, and fetches the state in parts. It accepts no entries before that.
+ * Tests that the node follows the leader, fetches the snapshot in chunks, and accepts no log
+ * entries until the snapshot is complete.
  */
 export function* stateTransfer(session: Session): Script {
   const { cluster, verdicts } = session;
@@ -78,7 +97,11 @@ export function* stateTransfer(session: Session): Script {
     one.peer === a && one.message.index === index && one.message.offset === offset;
   const asks = () => fetches().filter(isFetch(0, 0)).length;
   yield* session.until(timing.retryMs * 3 + PATIENCE_MS, () => asks() > 1);
-  verdicts.check('fetches', asks() > 1, () => `it asked ${asks()} times: ${wordsOf(fetches())}`);
+  verdicts.check(
+    'fetches',
+    asks() > 1,
+    () => `the node requested the snapshot ${asks()} times; requests: ${wordsOf(fetches())}`,
+  );
   log.append(term);
   yield* checkAnswer(session, ['empty', 'learner'], a, log.prepare(term, log.base.index, 1));
   yield* checkBeat(session, ['empty']);
@@ -96,14 +119,17 @@ export function* stateTransfer(session: Session): Script {
   });
   session.ask(a, part(0, text.slice(0, half)), 'one');
   const isNext = yield* session.until(PATIENCE_MS, () => fetches().some(isFetch(index, half)));
-  const detail = () => `it asked for ${wordsOf(fetches())}, and not for ${half} of ${index}`;
+  const detail = () =>
+    `the node requested ${wordsOf(fetches())}; expected offset ${half} of snapshot ${index}`;
   verdicts.check('parts', isNext, detail);
   session.ask(a, part(half, text.slice(half)), 'one');
   yield* checkBeat(session, ['parts']);
 }
 
 const wordsOf = (fetches: readonly { message: { index: number; offset: number } }[]): string =>
-  fetches.map(({ message: { index, offset } }) => `${offset} of ${index}`).join(', ') || 'nothing';
+  fetches
+    .map(({ message: { index, offset } }) => `offset ${offset} of snapshot ${index}`)
+    .join(', ') || 'nothing';
 
 const admissions = (session: Session) =>
   ofType(session, 'replica.propose').filter(
@@ -111,8 +137,8 @@ const admissions = (session: Session) =>
   );
 
 /**
- * The node asks for its admission until it is granted. Returns the time at which the admission was
- * committed.
+ * Tests that the node retries its admission request, then admits the node and promotes it to voter.
+ * Returns the time at which the admission was committed.
  */
 export function* admission(session: Session): Script<number> {
   const { cluster, verdicts } = session;
@@ -125,7 +151,8 @@ export function* admission(session: Session): Script<number> {
   const command = asked?.message.command;
   const isItself =
     command?.kind === 'district.admit' && command.node === node && command.store === store;
-  const words = () => `it proposed ${count()} times: ${JSON.stringify(command)}`;
+  const words = () =>
+    `the node requested admission ${count()} times; last command: ${JSON.stringify(command)}`;
   verdicts.check('admits', count() > 1 && isItself && asked?.peer === a, words);
   const from = log.base.index;
   log.append(term, isItself ? command : { kind: 'district.admit', node, store, links: [] });
@@ -153,11 +180,12 @@ export function* admission(session: Session): Script<number> {
   return committedMs;
 }
 
-/** Checks that the node stopped asking for its admission once it was admitted. */
+/** Checks that the node stopped requesting admission after it was admitted. */
 export const checkAdmitted = (session: Session, committedMs: number): void => {
   const { retryMs } = session.cluster.timing;
   const isLong = session.now - committedMs > retryMs * 2;
   const more = admissions(session).filter(({ message: { at } }) => at > committedMs + retryMs / 2);
-  const detail = () => `it proposed its admission ${more.length} times after it was agreed on`;
+  const detail = () =>
+    `the node requested admission ${more.length} more times after it was admitted`;
   if (isLong) session.verdicts.check('admitted', more.length === 0, detail);
 };

@@ -1,13 +1,13 @@
 /**
- * The log of the fake cluster's leader. For one index and term there is only one entry, whichever
- * peer sends it and when, as in any replicated log. Entries that a later leader truncates are never
- * committed.
+ * The log of the fake cluster's leader. As in any Raft log, an index and a term identify exactly
+ * one entry, regardless of which peer sends it and when. Entries that a later leader truncates are
+ * never committed.
  */
 
 import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { Command, Entry, State } from '../../protocol/cluster/log-commands.ts';
 
-/** The state that a new member fetches. It includes everything up to this entry. */
+/** The snapshot that a new member fetches. It covers all entries up to and including `index`. */
 export interface Base {
   readonly index: number;
   readonly term: number;
@@ -34,21 +34,24 @@ export class LeaderLog {
     return this.#entries[index - this.base.index - 1]?.term ?? 0;
   }
 
-  /** Appends a command. Without one, it appends a command that has no effect. */
+  /** Appends an entry to the log. The command defaults to a no-op. */
   append(term: number, command?: Command): void {
     const id = `conform-${term}-${this.end.lastIndex + 1}`;
     this.#entries.push({ term, command: command ?? { kind: 'preempt.clear', id } });
   }
 
   /**
-   * Removes the entries after `index`, as a new leader that does not have them. Committed entries
-   * stay.
+   * Discards the entries after `index`, to simulate a new leader that lacks them. Committed entries
+   * are never discarded.
    */
   truncate(index: number): void {
     this.#entries = this.#entries.slice(0, Math.max(index, this.commit) - this.base.index);
   }
 
-  /** A message with `count` entries after `prevIndex`, from the leader of `term`. */
+  /**
+   * Builds a `replica.prepare` (AppendEntries) message from the leader of `term`, with `count`
+   * entries after `prevIndex`.
+   */
   prepare(term: number, prevIndex: number, count: number): Only<Message, 'replica.prepare'> {
     const from = prevIndex - this.base.index;
     return {

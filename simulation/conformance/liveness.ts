@@ -1,6 +1,6 @@
 /**
- * Tests whether a node answers probes, announcements, challenges and lease requests, probes others
- * on request, and sends its heartbeats on time.
+ * Tests that a node responds to probes, announcements, challenges and lease requests, performs
+ * indirect probes, and sends its heartbeats on time.
  */
 import type { Message } from '../../protocol/cluster/event.ts';
 import { logEndOf, requestVote } from './elections.ts';
@@ -9,10 +9,12 @@ import { isOfType } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
-/** The factor by which the interval between heartbeats may differ from the contract's. */
+/**
+ * Maximum factor by which the node's heartbeat interval may deviate from the configured `beatMs`.
+ */
 const SLOW = 1.5;
 
-/** Probes, for the sender and on behalf of another node. */
+/** Tests direct and indirect probes. */
 export function* probes(session: Session): Script {
   const { peers } = session.cluster;
   const [a, b] = peers;
@@ -22,7 +24,7 @@ export function* probes(session: Session): Script {
   yield* checkAnswer(session, ['helps'], b, { type: 'detector.alive', for: a.id }, 'one');
 }
 
-/** Lease requests of the present term, of the one before, and of the next. */
+/** Tests lease requests for the current, the previous and the next term. */
 export function* leases(session: Session): Script {
   const { term, peers } = session.cluster;
   const [a] = peers;
@@ -30,7 +32,7 @@ export function* leases(session: Session): Script {
     yield* checkAnswer(session, ['lease'], a, { type: 'lease.renew', term: of, round: round + 1 });
   }
   yield* checkBeat(session, ['lease']);
-  // A voter that has voted in a newer term grants no lease in the former one.
+  // A voter that has voted in a newer term must not grant a lease for the previous term.
   yield* exchange(session, a, requestVote(term + 1, logEndOf(session), true));
   yield* checkAnswer(session, ['lease'], a, { type: 'lease.renew', term, round: 9 });
   session.cluster.term = term + 1;
@@ -38,8 +40,8 @@ export function* leases(session: Session): Script {
 }
 
 /**
- * A node answers an announcement that asks. It answers a challenge from another node with the same
- * id.
+ * Tests that the node responds to an announcement with `asks` set, and to a challenge from another
+ * node with the same id.
  */
 export function* announcementsAndChallenges(session: Session): Script {
   const { cluster, subject, received, verdicts } = session;
@@ -48,7 +50,7 @@ export function* announcementsAndChallenges(session: Session): Script {
   session.send(a, cluster.announcementOf(a, true), 'all');
   const answered = () => received.slice(mark).some((one) => isOfType(one, 'membership.announce'));
   const isAnswered = yield* session.until(PATIENCE_MS, answered);
-  verdicts.check('asked', isAnswered, () => `nothing in ${PATIENCE_MS} ms`);
+  verdicts.check('asked', isAnswered, () => `no response within ${PATIENCE_MS} ms`);
   mark = received.length;
   const store = `${subject.store.slice(0, 40)}-not`;
   const { name: district } = session.options.district;
@@ -58,17 +60,21 @@ export function* announcementsAndChallenges(session: Session): Script {
     store,
     reply: a.address,
   };
-  // The challenge comes from a second node with the same id.
+  // Send the challenge as if it came from a second node with the same id.
   const override = { id: subject.id, group: '', incarnation: subject.incarnation + 1, counter: 1 };
   session.send(a, challenge, 'one', override);
   const present = () => received.slice(mark).find((one) => isOfType(one, 'membership.present'));
   yield* session.until(PATIENCE_MS, () => present() !== undefined);
   const { message } = present() ?? {};
   const told = message && 'store' in message ? message.store : 'nothing';
-  verdicts.check('challenged', told === subject.store, () => `it answered ${told}`);
+  verdicts.check(
+    'challenged',
+    told === subject.store,
+    () => `the node responded with ${told} instead of its own store id`,
+  );
 }
 
-/** Checks the interval between the node's heartbeats so far. */
+/** Checks the intervals between the heartbeats that the node has sent so far. */
 export const checkBeatInterval = (session: Session): void => {
   const { beatMs } = session.cluster.timing;
   const times = session.received.flatMap((one) =>
@@ -79,9 +85,10 @@ export const checkBeatInterval = (session: Session): void => {
   const [short, median, long] = [0.25, 0.5, 0.75].map(
     (part) => intervals[Math.floor(intervals.length * part)] ?? Number.POSITIVE_INFINITY,
   ) as [number, number, number];
-  // On a busy host some heartbeats come late, and the next ones soon afterwards. So the quartiles
-  // are compared, not the average.
+  // Compare quartiles instead of the mean: on a busy host, some heartbeats are delayed and the next
+  // ones follow in a burst.
   const isRight = short <= beatMs * SLOW && long >= beatMs / SLOW;
-  const detail = () => `${times.length} beats, ${Math.round(median)} ms apart, not ${beatMs}`;
+  const detail = () =>
+    `the median interval of ${times.length} heartbeats is ${Math.round(median)} ms; expected ${beatMs} ms`;
   session.verdicts.check('beats', isRight, detail);
 };

@@ -1,6 +1,6 @@
 /**
- * Checks the rules that every message of a node has to keep at any time, whatever the node is
- * asked.
+ * Checks the invariants that every message from the node under test must satisfy, regardless of
+ * which test is running.
  */
 import type { Message, Only } from '../../protocol/cluster/event.ts';
 import { isOfType, type ReceivedMessage, type Subject } from './recorder.ts';
@@ -9,11 +9,11 @@ import type { RequirementId } from './requirements.ts';
 import type { Verdicts } from './verdicts.ts';
 
 /**
- * Timestamps are for people, and a host's clock may be wrong; but a wrong unit is off by more than
- * this factor.
+ * Maximum ratio of a message timestamp to the current Unix time. Timestamps are informational and a
+ * host's clock may be wrong, so this limit only detects a wrong unit.
  */
 const TIMESTAMP_FACTOR = 20;
-/** Message types that contain the sender's present term. */
+/** Message types that carry the sender's current term. */
 const WITH_TERM: ReadonlySet<string> = new Set([
   'detector.beat',
   'election.vote',
@@ -35,19 +35,21 @@ interface NumberedMessage {
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #counters = new Map<number, string>();
-  /** The last counter on each path: to all, or to one peer. */
+  /** The last counter value received on each route: multicast, or unicast to a particular peer. */
   readonly #last = new Map<string, NumberedMessage>();
-  /** For each term, the candidate that the node voted for. */
+  /** The candidate that the node voted for, by term. */
   readonly #votes = new Map<number, string>();
   readonly #terms: { counter: number; term: number; what: string }[] = [];
-  /** The highest index up to which the node's log ever matched the leader's. */
+  /** The highest match index that the node's log can have reached so far. */
   #matched = 0;
 
   constructor(options: MonitorOptions) {
     this.#options = options;
   }
 
-  /** Call it whenever the reference node has received a message. */
+  /**
+   * Updates the highest match index. Must be called after the reference node receives a message.
+   */
   noteReference({ status }: ReferenceNode): void {
     this.#matched = Math.max(this.#matched, status.index);
   }
@@ -65,7 +67,8 @@ export class Monitor {
   }
 
   /**
-   * Terms are compared at the end, because messages to different receivers may overtake each other.
+   * Checks that the node's term never decreased. Runs at the end of the test, because messages to
+   * different peers may arrive out of order.
    */
   finish(): void {
     const ordered = [...this.#terms].sort((a, b) => a.counter - b.counter);
@@ -75,7 +78,8 @@ export class Monitor {
       this.#options.verdicts.check(
         'terms',
         !isBack,
-        () => `${what} number ${counter} is of term ${term}, after ${before?.term}`,
+        () =>
+          `${what} with counter ${counter} has term ${term}, but an earlier message had term ${before?.term}`,
       );
     }
   }
@@ -103,8 +107,8 @@ export class Monitor {
     const isBack = before !== undefined && counter <= before.counter;
     this.#options.verdicts.check('counter', same === undefined && !isBack, () =>
       same === undefined
-        ? `${what} has number ${counter}, after ${before?.what} with ${before?.counter}`
-        : `number ${counter} is of ${same} and of ${what}`,
+        ? `${what} has counter ${counter}, but the earlier ${before?.what} had counter ${before?.counter}`
+        : `counter ${counter} was used twice: for ${same} and for ${what}`,
     );
     this.#counters.set(counter, what);
     this.#last.set(way, { counter, what });
@@ -114,12 +118,22 @@ export class Monitor {
     if (isOfType(received, 'replica.ack')) {
       const { index } = received.message;
       const most = status.index;
-      this.#check('honest', index <= most, received, `its log matches up to ${most}`);
+      this.#check(
+        'honest',
+        index <= most,
+        received,
+        `the node's log matches only up to index ${most}`,
+      );
     }
     if (isOfType(received, 'detector.beat')) {
       const { index } = received.message;
       const most = this.#matched;
-      this.#check('honest', index <= most, received, `its log matched up to ${most} at most`);
+      this.#check(
+        'honest',
+        index <= most,
+        received,
+        `the node's log never matched beyond index ${most}`,
+      );
     }
   }
 
@@ -128,14 +142,19 @@ export class Monitor {
       const { term } = received.message;
       const first = this.#votes.get(term) ?? received.peer.id;
       this.#votes.set(term, first);
-      const detail = `in term ${term} it votes for ${received.peer.id} after ${first}`;
+      const detail = `the node voted for both ${first} and ${received.peer.id} in term ${term}`;
       this.#check('once', first === received.peer.id, received, detail);
     }
     const isLeading =
       (isOfType(received, 'detector.beat') && received.message.leader === id) ||
       isOfType(received, 'replica.prepare') ||
       isOfType(received, 'lease.renew');
-    this.#check('alone', !isLeading, received, 'it leads, though nobody voted for it');
+    this.#check(
+      'alone',
+      !isLeading,
+      received,
+      'the node acts as leader although no peer voted for it',
+    );
   }
 
   #check(id: RequirementId, held: boolean, { message }: ReceivedMessage, why = ''): void {

@@ -1,7 +1,7 @@
 /**
- * Sends messages in a random order: what a network may deliver of elections, and of leaders that
- * send, lose and repeat entries. Every sequence is one that could really occur: a term has one
- * leader, an entry is determined by its index and term, and what is committed stays committed.
+ * Sends the node a random sequence of election and replication messages, including lost and
+ * duplicated entries. Every sequence could occur in a real cluster: a term has at most one leader,
+ * an index and a term identify one entry, and committed entries stay committed.
  */
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
@@ -12,7 +12,7 @@ import type { FakePeer } from './fake-peer.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
-/** The number of earlier messages that may be sent again. */
+/** Number of past messages that are retained for resending. */
 const REPEATED_MAX = 40;
 
 interface Envelope {
@@ -25,28 +25,31 @@ export interface RandomOptions {
   readonly steps: number;
 }
 
-/** Sends `steps` messages. The node has to answer each as the reference node does. */
+/**
+ * Sends `steps` random messages and checks that the node responds to each in the same way as the
+ * reference node.
+ */
 export function* randomMessages(session: Session, { seed, steps }: RandomOptions): Script {
   const chance = random(seed, 'any order');
   const past: Envelope[] = [];
-  if (steps === 0) session.verdicts.skip('order', 'no messages were asked for (--steps)');
+  if (steps === 0) session.verdicts.skip('order', 'no random messages were requested (--steps)');
   for (let k = 0; k < steps; k += 1) {
     const envelope = draw(session, chance, past);
     const isRight = yield* checkAnswer(session, ['order'], envelope.peer, envelope.message);
     past.push(envelope);
     if (past.length > REPEATED_MAX) past.shift();
     if (!isRight) return;
-    // Heartbeats go on in between, and recover what was lost.
+    // Heartbeats continue between the random messages, and trigger the recovery of lost entries.
     if (k % 20 === 19) yield* checkBeat(session, ['order']);
   }
 }
 
-/** Chooses a message that may be sent now. */
+/** Generates a random message that is valid in the current state of the cluster. */
 const draw = (session: Session, chance: Random, past: readonly Envelope[]): Envelope => {
   const { cluster } = session;
   const { term = 0 } = session.reference?.status ?? {};
   if (term > cluster.term) {
-    // Once a node has seen a greater term, the leader of the lower one no longer leads it.
+    // Once the node has seen a higher term, it no longer follows the leader of the previous term.
     Object.assign(cluster, { term, leader: null });
   }
   const peer = chance.pick(cluster.peers);
@@ -69,11 +72,11 @@ const draw = (session: Session, chance: Random, past: readonly Envelope[]): Enve
   return kind < 0.9 && old.length > 0 ? chance.pick(old) : newLeader(session, peer, chance);
 };
 
-/** The cluster's term, the one before, or the next. */
+/** Returns a random term within one of the cluster's current term. */
 const termNear = ({ cluster }: Session, chance: Random): number =>
   Math.max(0, cluster.term + chance.below(3) - 1);
 
-/** The end of the node's log, or one that is a little older, newer, shorter or longer. */
+/** Returns a random last log term and index close to those of the node's log. */
 const logEndNear = (session: Session, chance: Random): LogEnd => {
   const { lastTerm, lastIndex } = logEndOf(session);
   return {
@@ -84,12 +87,15 @@ const logEndNear = (session: Session, chance: Random): LogEnd => {
 
 const requestVoteNear = (session: Session, chance: Random): Message => {
   const term = termNear(session, chance);
-  // In a leadership transfer, the successor enters the next term.
+  // A leadership transfer is valid only for the next term.
   const isTransfer = term > session.cluster.term && chance.chance(0.5);
   return requestVote(term, logEndNear(session, chance), isTransfer);
 };
 
-/** New entries of the leader, earlier ones, or none, sometimes after a gap. */
+/**
+ * Generates a replication message with new, old or no entries, which may leave a gap in the node's
+ * log.
+ */
 const entries = ({ cluster }: Session, chance: Random): Message => {
   const { log, term } = cluster;
   for (let k = chance.below(3); k > 0; k -= 1) log.append(term);
@@ -100,13 +106,16 @@ const entries = ({ cluster }: Session, chance: Random): Message => {
   return log.prepare(term, prevIndex, chance.below(4));
 };
 
-/** A heartbeat of the leader that may name a higher index than the node has. */
+/** Generates a leader heartbeat whose index may be ahead of the node's log. */
 const beatAhead = ({ cluster }: Session, chance: Random): Message => {
   if (chance.chance(0.5)) cluster.sent = cluster.log.end.lastIndex;
   return cluster.beatOf(cluster.leader as FakePeer);
 };
 
-/** A peer becomes leader of the next term. Its log has everything that is committed. */
+/**
+ * Makes the peer the leader of the next term and returns its first heartbeat. The new leader's log
+ * contains every committed entry.
+ */
 const newLeader = ({ cluster, reference }: Session, peer: FakePeer, chance: Random): Envelope => {
   const { log } = cluster;
   const open = log.end.lastIndex - log.commit;

@@ -1,6 +1,6 @@
 /**
- * Decodes and records what the node under test sends, with the peer that received it. What is not a
- * valid message is reported.
+ * Decodes and records the messages of the node under test, together with the fake peer that
+ * received each one. Reports malformed messages.
  */
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { Heard, HeardAs, MessageType } from '../../protocol/cluster/event.ts';
@@ -12,14 +12,14 @@ import {
 } from '../../transport/transport.ts';
 import type { FakePeer } from './fake-peer.ts';
 
-/** A message of the node under test. */
+/** A message received from the node under test. */
 export interface ReceivedMessage<M extends Heard = Heard> {
   readonly message: M;
   readonly counter: number;
-  /** Unix seconds, if the header is right. */
+  /** The header's timestamp, which should be in Unix seconds. */
   readonly timestamp: number;
   readonly via: Origin['via'];
-  /** The peer that received it. Of a message to all, the first peer. */
+  /** The peer that received the message. For a multicast message, this is the first peer. */
   readonly peer: FakePeer;
 }
 
@@ -39,20 +39,20 @@ export interface RecorderOptions {
   readonly target: Address;
   readonly district: string;
   readonly group: string;
-  /** Whether the id belongs to a fake peer. */
+  /** Returns true if the id belongs to a fake peer. */
   readonly isFakePeer: (id: string) => boolean;
   readonly now: () => number;
   readonly received: (said: ReceivedMessage) => void;
-  /** Called when the node sends something that is not a valid message. */
+  /** Called when the node sends a malformed message. */
   readonly malformed: (why: string) => void;
 }
 
 const text = new TextDecoder();
 
 export class Recorder {
-  /** The node that announces the address under test. */
+  /** The node under test. Undefined until a node announces the target address. */
   subject: Subject | undefined;
-  /** Other nodes of this district that announced themselves, with their addresses. */
+  /** Addresses of the other nodes in the district that have announced themselves, by node id. */
   readonly others = new Map<string, string>();
   readonly #options: RecorderOptions;
 
@@ -64,9 +64,10 @@ export class Recorder {
     const limit = via === 'all' ? DATAGRAM_BYTES_MAX : FRAME_BYTES_MAX;
     const decoded = decode(bytes);
     if ('refused' in decoded || bytes.length > limit) {
-      const why = 'refused' in decoded ? decoded.refused : `${bytes.length} bytes are too many`;
-      // Only the node under test connects to a peer. A datagram may also come from another
-      // district.
+      const why =
+        'refused' in decoded ? decoded.refused : `message too long (${bytes.length} bytes)`;
+      // Only the node under test connects to a fake peer, but a multicast datagram may also come
+      // from another district.
       if (via === 'one' || senderOf(bytes) === this.subject?.id) {
         this.#options.malformed(`${why}: ${text.decode(bytes.slice(0, 200))}`);
       }
@@ -81,7 +82,10 @@ export class Recorder {
     received({ message: arrived, counter, timestamp, via, peer });
   }
 
-  /** Another district on this network may have a node with the same id. */
+  /**
+   * True if the message comes from a different node with the same id, which may exist in another
+   * district on the same network.
+   */
   #isFromNamesake(message: Heard): boolean {
     const { district, group } = this.#options;
     if ('district' in message && message.district !== district) return true;

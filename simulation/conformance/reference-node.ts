@@ -1,8 +1,8 @@
 /**
- * A node of ours in the place of the node under test. The same machines run with that node's id and
- * store, and receive every message that it receives; what they send is the expected answer. Their
- * clock stands still and their disk writes at once, because only answers to messages are compared.
- * What time alone brings about is passed in as facts.
+ * The reference node: Greenwave's own machines, run with the id and store id of the node under
+ * test. They receive every message that the node under test receives, and their output is the
+ * expected response. Their timers never fire and their storage writes complete immediately, because
+ * only responses to messages are compared. The effects of timeouts are injected as local events.
  */
 import { type AnyActorRef, createActor } from 'xstate';
 import { createBusQueue, type OnBus, routingTableOf } from '../../actors/bus/bus.ts';
@@ -19,13 +19,13 @@ export interface ReferenceNodeOptions {
   readonly group: string;
 }
 
-/** The sender of a message. */
+/** The id and incarnation of the peer that sent a message. */
 export interface Sender {
   readonly id: string;
   readonly incarnation: number;
 }
 
-/** What the next heartbeat of the reference node would contain. */
+/** The state that the reference node would report in its next heartbeat. */
 export interface NodeStatus {
   readonly term: number;
   readonly leader: string | null;
@@ -36,8 +36,8 @@ export interface NodeStatus {
 const { detector, election, replica, lease } = concerns;
 const machines = { detector, election, replica, lease };
 /**
- * The time between two messages. It is so long that no request is held back because a similar one
- * was just sent.
+ * Virtual time between two messages. The interval is long enough that no rate limit suppresses a
+ * request.
  */
 const APART_MS = 3_600_000;
 const stillClock = { setTimeout: () => 0, clearTimeout: () => {} };
@@ -73,20 +73,23 @@ export class ReferenceNode {
     });
     for (const [name, actor] of Object.entries(this.#actors)) {
       actor.on('*', (event) => this.#publish(event, name));
-      // An error of a machine must not be taken for silence.
+      // Record machine errors, so that a crash is not mistaken for an empty response.
       actor.subscribe({ error: (error) => this.#fail(error) });
       actor.start();
     }
     this.applyFact({ type: 'genesis.formed', group });
   }
 
-  /** Delivers a message, and returns what the machines send in answer. */
+  /** Delivers a message to the machines and returns their responses. */
   receive(message: Message, { id: from, incarnation }: Sender): Send[] {
     const header = { from, incarnation, group: this.#group, bytes: 0 };
     return this.#deliver(Object.assign({}, message, header));
   }
 
-  /** Delivers a fact that no message brings about, and returns what the machines send. */
+  /**
+   * Delivers a local event, such as a failure detector timeout, and returns the messages that the
+   * machines send.
+   */
   applyFact(fact: Emitted): Send[] {
     return this.#deliver(fact);
   }
@@ -121,7 +124,7 @@ export class ReferenceNode {
   #failure: Error | undefined;
 
   #fail(error: unknown): void {
-    this.#failure ??= new Error('a machine failed', { cause: error });
+    this.#failure ??= new Error('a machine of the reference node failed', { cause: error });
   }
 
   #contextOf(name: string): unknown {

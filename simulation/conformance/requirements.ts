@@ -1,13 +1,14 @@
 /**
- * The requirements for a node of any implementation: one sentence each, with the place in
- * docs/protocol.md that states it. The conformance run checks nothing else.
+ * The protocol requirements for a node of any implementation. Each is one sentence with a reference
+ * to the section of docs/protocol.md that specifies it. The conformance test checks only these
+ * requirements.
  */
 
-/** Where docs/protocol.md states it: a section, and within `Life cycle` a step. */
+/** A location in docs/protocol.md: a section and, for `Life cycle`, a step number. */
 export interface Place {
   readonly section: 'Bytes' | 'The contract' | 'Life cycle' | 'Messages';
   readonly step?: number;
-  /** Within `Messages`, the message type. */
+  /** The message type, for a requirement in the `Messages` section. */
   readonly message?: string;
 }
 
@@ -23,81 +24,129 @@ const step = (number: number, says: string): Requirement => ({
 });
 
 export const requirements = {
-  form: bytes('Every message matches the schemas and fits a datagram or a frame'),
-  header: bytes('Its incarnation and store never change, and its timestamp is in seconds'),
-  counter: bytes('Its counter grows with every message, whoever receives it'),
-  repeated: bytes('It ignores a message whose counter it has already received'),
-  window: bytes('It accepts a message that was overtaken, but none that is 1024 behind'),
-  unknown: bytes('It ignores unknown fields, and survives unknown types and invalid messages'),
-  frames: bytes('It acknowledges frames and keeps connections open'),
-  contract: { section: 'The contract', says: 'It announces the digest of the contract' },
-  joins: step(1, 'It announces itself as joining at least twice, then as member, and always asks'),
-  asked: step(1, 'It answers an announcement that asks'),
-  challenged: step(1, 'It answers a challenge under its own id with its store'),
-  group: step(2, 'It takes the group that is announced to it, and announces itself again in it'),
-  strangers: step(2, 'It ignores messages of other groups and of earlier incarnations'),
-  beats: step(3, 'It multicasts a heartbeat every beatMs'),
-  probed: step(3, 'It answers a probe at once, with its `for`'),
-  helps: step(3, 'When asked, it probes a peer, and vouches for a peer that answers'),
-  follows: step(4, 'It follows the leader of its term, or of a higher one, which it enters'),
-  keeps: step(4, 'It keeps a leader whose heartbeats arrive in time'),
-  resigned: step(4, 'It stops following a leader that says it no longer leads'),
-  silence: step(4, 'After leaderSilenceMs without a message from its leader it has none'),
-  fetches: step(5, 'It asks the leader for the state from the beginning, and again every retryMs'),
-  parts: step(5, 'It puts the parts of the state together, and asks for the next one'),
-  empty: step(5, 'It accepts no entries before it has the state'),
-  gap: step(6, 'After a gap it changes nothing, and asks for the entries after its last one'),
-  contradiction: step(
-    6,
-    'Where an entry contradicts its log, it asks for the entries after its commit',
+  form: bytes('Every message matches its schema and fits into a datagram or a frame'),
+  header: bytes(
+    'The node’s incarnation and store id never change, and its timestamps are in seconds',
   ),
-  replaces: step(6, 'From the first entry of another term on, it replaces its own'),
-  anew: step(6, 'Of a new leader’s log, only committed entries match'),
-  commits: step(6, 'It applies entries up to `commit` or to what matches, whichever is lower'),
-  lost: step(6, 'It asks for entries when its leader’s heartbeat is ahead of what matches'),
-  stale: step(6, 'Entries of an older term change nothing'),
-  admits: step(7, 'It proposes its admission with id and store, and again every retryMs'),
-  admitted: step(7, 'It stops proposing its admission once it is admitted'),
-  learner: step(8, 'It acknowledges nothing while it is no voter'),
-  voter: step(8, 'It is a voter as soon as the entry is in its log'),
-  acknowledges: step(8, 'It acknowledges entries that follow, also those that it already had'),
-  honest: step(8, 'It never acknowledges more than what matches'),
-  led: step(9, 'While it has a leader, it grants no poll'),
-  late: step(9, 'It grants a poll that it refused because of a leader when it loses that leader'),
+  counter: bytes(
+    'The node’s message counter increases with every message, regardless of the recipient',
+  ),
+  repeated: bytes('The node ignores a message whose counter value it has already received'),
+  window: bytes('The node accepts reordered messages, unless their counter is 1024 or more behind'),
+  unknown: bytes(
+    'The node ignores unknown fields, and tolerates unknown types and malformed messages',
+  ),
+  frames: bytes('The node acknowledges frames and keeps its connections open'),
+  contract: {
+    section: 'The contract',
+    says: 'The node announces the digest of the cluster configuration',
+  },
+  joins: step(
+    1,
+    'The node announces the phase `joining` at least twice, then `member`, each with `asks` set',
+  ),
+  asked: step(1, 'The node responds to an announcement that has `asks` set'),
+  challenged: step(
+    1,
+    'The node responds with its store id to a challenge from a node with the same id',
+  ),
+  group: step(2, 'The node joins the announced cluster and announces itself again as its member'),
+  strangers: step(2, 'The node ignores messages from other clusters and from earlier incarnations'),
+  beats: step(3, 'The node multicasts a heartbeat every beatMs'),
+  probed: step(3, 'The node responds to a probe immediately and copies its `for` field'),
+  helps: step(
+    3,
+    'The node probes a peer on request, and sends an indirect ack if the peer responds',
+  ),
+  follows: step(
+    4,
+    'The node follows the leader of its own term or of a higher term, and adopts that term',
+  ),
+  keeps: step(4, 'The node keeps following a leader whose heartbeats arrive on time'),
+  resigned: step(4, 'The node stops following a leader that has stepped down'),
+  silence: step(
+    4,
+    'The node considers its leader lost after leaderSilenceMs without a message from it',
+  ),
+  fetches: step(
+    5,
+    'The node requests the snapshot from the leader at offset 0, and retries every retryMs',
+  ),
+  parts: step(5, 'The node requests the next snapshot chunk and reassembles the chunks'),
+  empty: step(5, 'The node accepts no log entries before it has the snapshot'),
+  gap: step(
+    6,
+    'On a gap, the node leaves its log unchanged and requests the entries after its last entry',
+  ),
+  contradiction: step(6, 'On a log conflict, the node requests the entries after its commit index'),
+  replaces: step(6, 'The node replaces its log entries from the first entry whose term differs'),
+  anew: step(6, 'When the leader changes, the node resets its match index to its commit index'),
+  commits: step(
+    6,
+    'The node applies entries up to `commit` or its match index, whichever is lower',
+  ),
+  lost: step(
+    6,
+    'The node requests entries when the leader’s heartbeat is ahead of its match index',
+  ),
+  stale: step(6, 'The node ignores log entries sent in an older term'),
+  admits: step(
+    7,
+    'The node requests admission with its id and store id, and retries every retryMs',
+  ),
+  admitted: step(7, 'The node stops requesting admission once it is admitted'),
+  learner: step(8, 'The node sends no acknowledgements until it is a voter'),
+  voter: step(8, 'The node acts as a voter as soon as the `voters.change` entry is in its log'),
+  acknowledges: step(
+    8,
+    'The node acknowledges entries that fit its log, including entries that it already has',
+  ),
+  honest: step(8, 'The node never acknowledges an index above its match index'),
+  led: step(9, 'The node grants no pre-vote while it has a leader'),
+  late: step(
+    9,
+    'When the node loses its leader, it grants a pre-vote that it rejected because of that leader',
+  ),
   leans: step(
     9,
-    'Without a leader it grants a poll of a higher term whose log is not behind its own',
+    'Without a leader, the node grants a pre-vote for a higher term and an up-to-date log',
   ),
-  polled: step(9, 'A poll changes nothing'),
-  heeds: step(9, 'While it has a leader, it ignores a claim that is no transfer'),
+  polled: step(9, 'A pre-vote request does not change the node’s state'),
+  heeds: step(
+    9,
+    'While the node has a leader, it ignores vote requests other than leadership transfers',
+  ),
   transfer: step(
     9,
-    'While it has a leader, it grants a transfer unless that log is behind its own',
+    'While the node has a leader, it grants a leadership transfer only for an up-to-date log',
   ),
   votes: step(
     9,
-    'It votes only for a log that is not behind its own: by last term, then by length',
+    'The node votes only for an up-to-date log, compared by last term and then by last index',
   ),
-  enters: step(9, 'It enters the higher term of a claim that it refuses'),
-  once: step(9, 'It votes once in a term'),
-  again: step(9, 'It answers the same claim as before'),
-  old: step(9, 'It refuses a claim of an older term, with its own term'),
-  terms: step(9, 'Its term never decreases'),
-  alone: step(9, 'It never leads without a majority'),
+  enters: step(
+    9,
+    'The node adopts the higher term of a vote request even if it rejects the request',
+  ),
+  once: step(9, 'The node votes for at most one candidate in each term'),
+  again: step(9, 'The node gives the same response to a repeated vote request'),
+  old: step(9, 'The node rejects a vote request from an older term and responds with its own term'),
+  terms: step(9, 'The node’s term never decreases'),
+  alone: step(9, 'The node never acts as leader without a majority of the votes'),
   lease: {
     section: 'Messages',
     message: 'lease.grant',
-    says: 'A voter grants a lease in its term',
+    says: 'A voter grants a lease only for its current term',
   },
   order: {
     section: 'Life cycle',
-    says: 'With messages in random order, it answers as the machines do',
+    says: 'The node responds to a random message sequence in the same way as the reference node',
   },
-  leaves: step(10, 'It says goodbye twice'),
+  leaves: step(10, 'The node sends `membership.goodbye` twice when it stops'),
 } as const satisfies Readonly<Record<string, Requirement>>;
 
 export type RequirementId = keyof typeof requirements;
 
-/** The place as text for a table. */
+/** Formats a location in docs/protocol.md for display in a table. */
 export const placeText = ({ section, step: number, message }: Place): string =>
   [section, number, message].filter((part) => part !== undefined).join(' ');

@@ -1,11 +1,11 @@
 /**
- * Runs scripts: generators that yield the condition they wait for. Conditions are checked whenever
- * a message arrives and when the time is over, so scripts run on a virtual clock as they do on a
- * host's.
+ * Runs test scripts, which are generators that yield the conditions they wait for. A script resumes
+ * when a message satisfies its condition or when its timeout expires, so it runs the same way on a
+ * virtual clock and on a real clock.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 
-/** A condition to wait for, and the time at which the wait ends in any case. */
+/** A condition to wait for, with a deadline. */
 export interface Wait {
   readonly untilMs: number;
   readonly isMet: () => boolean;
@@ -23,7 +23,9 @@ export class ScriptRunner {
     this.#clock = clock;
   }
 
-  /** Resolves when the script ends. Rejects with what it throws. */
+  /**
+   * Runs the script. The promise resolves when the script returns and rejects if the script throws.
+   */
   play(script: Script): Promise<void> {
     this.#script = script;
     return new Promise((resolve, reject) => {
@@ -32,13 +34,16 @@ export class ScriptRunner {
     });
   }
 
-  /** Call it after anything that may fulfil the condition. */
+  /**
+   * Resumes the script if its condition is met. Must be called after any event that could satisfy
+   * the condition.
+   */
   check(): void {
     const wait = this.#wait;
     if (wait?.isMet()) this.#step();
   }
 
-  /** Waits for a condition. Returns whether it was met in time. */
+  /** Waits up to `ms` for a condition. Returns true if the condition was met in time. */
   *until(ms: number, isMet: () => boolean): Script<boolean> {
     yield { untilMs: this.#clock.now() + ms, isMet };
     return isMet();
@@ -59,7 +64,7 @@ export class ScriptRunner {
       }
       this.#wait = next.value;
       const ms = Math.max(0, next.value.untilMs - this.#clock.now());
-      // The wait ends with its timer, whatever the clock says, because a host's timers may fire up
+      // Resume when the timer fires without rechecking the clock, because real timers can fire up
       // to a millisecond early.
       this.#timer = this.#clock.setTimeout(() => this.#step(), ms);
     } catch (error) {

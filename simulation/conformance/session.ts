@@ -1,6 +1,7 @@
 /**
- * The state of one conformance run: the fake cluster, the messages of the node under test, the
- * reference node, and the verdicts. Scripts send their messages here, and wait here for answers.
+ * The state of one conformance run: the fake cluster, the messages received from the node under
+ * test, the reference node and the results. Test scripts use the session to send messages and to
+ * wait for responses.
  */
 import type { Message, Send } from '../../protocol/cluster/event.ts';
 import type { Address, Transport } from '../../transport/transport.ts';
@@ -21,22 +22,25 @@ export class Session {
   readonly verdicts = new Verdicts();
   readonly cluster: FakeCluster;
   readonly recorder: Recorder;
-  /** All messages of the node. */
+  /** All messages received from the node under test. */
   readonly received: ReceivedMessage[] = [];
   reference: ReferenceNode | undefined;
-  /** Why connections to the node were lost. */
+  /** The reason for each lost connection to the node under test. */
   readonly connectionLosses: string[] = [];
-  /** The number of fences in a row that the node did not answer. */
+  /** Number of consecutive barrier probes that the node did not answer. */
   unanswered = 0;
   /**
-   * The node's answer to the last fence. It proves that the node had received everything sent
-   * before.
+   * Counter and arrival time of the node's response to the last barrier probe. That response proves
+   * that the node had received all earlier messages.
    */
   fence = { counter: 0, at: 0 };
   readonly options: SessionOptions;
   readonly #monitor: Monitor;
   readonly #runner: ScriptRunner;
-  /** The time of the node's last heartbeat, and the longest time between two. In milliseconds. */
+  /**
+   * Arrival time of the node's last heartbeat, and the longest interval between two of its
+   * heartbeats.
+   */
   #lastBeatMs: number | undefined;
   #longestPauseMs = 0;
 
@@ -58,7 +62,7 @@ export class Session {
   }
 
   get subject(): Subject {
-    if (!this.recorder.subject) throw new Error('nobody is tried yet');
+    if (!this.recorder.subject) throw new Error('the node under test has not announced itself yet');
     return this.recorder.subject;
   }
 
@@ -73,7 +77,7 @@ export class Session {
       await peer.open(
         transports[k] as Transport,
         (bytes, origin) => {
-          // Both peers receive a message to all, so only the first records it.
+          // Both fake peers receive each multicast message, so only the first peer records it.
           if (origin.via === 'one' || peer === first) this.recorder.receive(bytes, origin, peer);
           this.#runner.check();
         },
@@ -107,21 +111,21 @@ export class Session {
   }
 
   /**
-   * Sends a message to the node and to the reference node. Returns what the node should send in
-   * answer.
+   * Sends a message to both the node under test and the reference node. Returns the reference
+   * node's responses.
    */
   ask(peer: FakePeer, message: Message, via: 'all' | 'one' = 'all'): Send[] {
     this.send(peer, message, via);
     if (!this.reference) return [];
     const expected = this.reference.receive(message, peer);
     this.#monitor.noteReference(this.reference);
-    // Heartbeats name no index beyond what was sent. Otherwise each would make the node request the
-    // rest.
+    // Limit the index in heartbeats to the entries already sent. Otherwise every heartbeat would
+    // make the node request the missing entries.
     this.cluster.sent = this.reference.status.index;
     return expected;
   }
 
-  /** Sends a message to the node alone. */
+  /** Sends a message to the node under test, but not to the reference node. */
   send(
     peer: FakePeer,
     message: Message,
@@ -136,28 +140,31 @@ export class Session {
     else peer.sendOne(this.options.target, bytes);
   }
 
-  /** The longest time between two heartbeats, of the peers or of the node. In milliseconds. */
+  /**
+   * The longest interval between two heartbeats, whether from a fake peer or from the node under
+   * test.
+   */
   get pauseMs(): number {
     return Math.max(this.cluster.pauseMs, this.#longestPauseMs);
   }
 
   /**
-   * Whether heartbeats were sent or read so late that a node may have lost its leader because of
-   * it.
+   * True if the host delayed heartbeats for so long that the node may have considered its leader
+   * lost.
    */
   get isBusy(): boolean {
     const { beatMs, acceptablePauseMs } = this.cluster.timing;
     return this.pauseMs > beatMs + acceptablePauseMs / 2;
   }
 
-  /** Whether the node sent this message after it had received everything before the last fence. */
+  /** True if the node sent the message after its response to the last barrier probe. */
   isAfterFence({ counter, message: { at } }: ReceivedMessage): boolean {
     const { fence, cluster } = this;
-    // If the node's counter does not grow, a message that arrives much later still counts as later.
+    // Fall back to the arrival time in case the node's counter does not increase as required.
     return counter > fence.counter || at > fence.at + cluster.timing.beatMs;
   }
 
-  /** Starts the reference node. Call it when the node has joined the cluster. */
+  /** Starts the reference node. Must be called once the node under test has joined the cluster. */
   startReference(): void {
     const { id, store } = this.subject;
     const { timing, name: group, peers } = this.cluster;
@@ -180,18 +187,23 @@ export class Session {
   }
 
   /**
-   * If the node has lost its leader although heartbeats were sent, the reference node has to lose
-   * it too. Otherwise the two could no longer be compared.
+   * Checks that the node follows the same leader as the reference node. If the node has lost its
+   * leader despite regular heartbeats, the reference node is made to lose it too, so that the two
+   * stay comparable.
    */
   #compareLeader(leader: string | undefined): void {
     const { reference, cluster } = this;
     const known = reference?.status.leader ?? null;
     if (!reference || known === null || cluster.isHeld || cluster.isLeaderSilent) return;
     if (leader !== undefined) {
-      this.verdicts.check('keeps', leader === known, () => `it follows ${leader}, not ${known}`);
+      this.verdicts.check(
+        'keeps',
+        leader === known,
+        () => `the node follows ${leader} instead of ${known}`,
+      );
       return;
     }
-    const detail = () => `it beats without a leader, though ${known} beats`;
+    const detail = () => `the node reports no leader although ${known} is sending heartbeats`;
     if (!this.isBusy) this.verdicts.check('keeps', false, detail);
     reference.applyFact({ type: 'detector.suspected', peer: known, reason: 'lost', phi: 8 });
   }

@@ -1,6 +1,6 @@
 /**
- * Tests one node against the protocol, from its first announcement to its goodbye. The caller
- * provides the network and the clock.
+ * Runs the protocol conformance test against one node, from its first announcement until it leaves
+ * the cluster. The caller provides the transports and the clock.
  */
 
 import {
@@ -24,22 +24,28 @@ import type { Verdict } from './verdicts.ts';
 
 export interface TrialOptions extends SessionOptions {
   readonly chance: RandomOptions;
-  /** How long the node may take to announce itself. In milliseconds. */
+  /** Timeout for the node's first announcement. */
   readonly waitMs: number;
-  /** How long to wait until somebody stops the node. Undefined if nobody will. In milliseconds. */
+  /**
+   * Time to wait for the operator to stop the node. If undefined, the test of leaving the cluster
+   * is skipped.
+   */
   readonly leaveMs?: number;
-  /** Receives a note on what happens next. */
+  /** Called with a progress message at each stage of the test. */
   readonly tell?: (what: string) => void;
 }
 
 export interface Findings {
   readonly node: string | null;
   readonly verdicts: readonly Verdict[];
-  /** Why the run ended early. */
+  /** The reason why the run was aborted, if it was. */
   readonly ended?: string;
-  /** The longest time between two heartbeats, if a node may lose its leader by it. */
+  /**
+   * The longest interval between two heartbeats. Present only if it was long enough to make the
+   * node lose its leader.
+   */
   readonly pauseMs?: number;
-  /** Other nodes that announced themselves, with their addresses. */
+  /** The ids and addresses of the other nodes that announced themselves. */
   readonly others: readonly string[];
 }
 
@@ -68,12 +74,12 @@ function* trialScript(session: Session, options: TrialOptions): Script {
   const { chance, waitMs, leaveMs, tell = () => {} } = options;
   const { cluster, verdicts } = session;
   const [, b] = cluster.peers;
-  tell(`waits for ${options.target.host}:${options.target.port}`);
+  tell(`waiting for a node at ${options.target.host}:${options.target.port}`);
   yield* waitForNode(session, waitMs);
-  tell(`${session.subject.id} is there`);
+  tell(`found node ${session.subject.id}`);
   yield* stateTransfer(session);
   const committedMs = yield* admission(session);
-  tell('it is a voter');
+  tell('the node is now a voter');
   yield* probes(session);
   yield* entriesInOrder(session);
   yield* electionInOneTerm(session);
@@ -86,26 +92,33 @@ function* trialScript(session: Session, options: TrialOptions): Script {
   yield* leases(session);
   yield* announcementsAndChallenges(session);
   yield* unusualMessages(session);
-  tell(`${chance.steps} messages by chance, from seed ${chance.seed}`);
+  tell(`sending ${chance.steps} random messages (seed ${chance.seed})`);
   yield* randomMessages(session, chance);
   checkAdmitted(session, committedMs);
   checkBeatInterval(session);
   if (leaveMs === undefined) {
-    verdicts.skip('leaves', 'nobody was to stop it (--leave)');
+    verdicts.skip('leaves', 'the test of leaving the cluster was not requested (--leave)');
     return;
   }
-  tell('stop it now');
+  tell('stop the node now');
   yield* leaving(session, leaveMs);
 }
 
-/** How long after the first goodbye the second may come, because a host may be busy. */
+/** Timeout for the second `membership.goodbye` after the first. Allows for a busy host. */
 const AGAIN_MS = 2_000;
 
-/** Waits until somebody stops the node, which then has to say goodbye twice. */
+/**
+ * Waits for the operator to stop the node, and checks that the node sends `membership.goodbye`
+ * twice.
+ */
 function* leaving(session: Session, waitMs: number): Script {
   const { received, verdicts } = session;
   const farewells = () => received.filter((one) => isOfType(one, 'membership.goodbye'));
   yield* session.until(waitMs, () => farewells().length > 0);
   const isTwice = yield* session.until(AGAIN_MS, () => farewells().length > 1);
-  verdicts.check('leaves', isTwice, () => `it said goodbye ${farewells().length} times`);
+  verdicts.check(
+    'leaves',
+    isTwice,
+    () => `the node sent membership.goodbye ${farewells().length} times`,
+  );
 }

@@ -1,9 +1,13 @@
-/** The verdict on each requirement: how often it was checked, and how it failed the first time. */
+/**
+ * Collects the result for each requirement: how often it was checked, and the details of its first
+ * failure.
+ */
 import { placeText, type Requirement, type RequirementId, requirements } from './requirements.ts';
 
 /**
- * `not reached`: the run ended before it could be checked. `not asked`: it was skipped, because the
- * operator did not ask for it or started the run too late to see it.
+ * `not reached` means that the run ended before the requirement was checked. `not asked` means that
+ * the check was skipped, because the operator did not request it or started the run too late to
+ * observe it.
  */
 export type Result = 'passed' | 'failed' | 'not reached' | 'not asked';
 
@@ -12,9 +16,9 @@ export interface Verdict {
   readonly place: string;
   readonly sentence: string;
   readonly verdict: Result;
-  /** How often it was checked. */
+  /** Number of times that the requirement was checked. */
   readonly times: number;
-  /** What was wrong the first time, or why it was skipped. */
+  /** Details of the first failure, or the reason why the check was skipped. */
   readonly detail?: string;
 }
 
@@ -24,20 +28,23 @@ interface Found {
   skipped?: string;
 }
 
-/** Longer details, such as a snapshot or a hundred entries, are cut. In characters. */
+/**
+ * Maximum length of a failure's details. Longer texts, such as a snapshot or a hundred log entries,
+ * are truncated.
+ */
 const DETAIL_CHARS_MAX = 600;
 
 export class Verdicts {
   readonly #found = new Map<RequirementId, Found>();
 
-  /** Records whether the requirement was kept this time. */
+  /** Records the outcome of one check of a requirement. */
   check(id: RequirementId, held: boolean, detail: () => string): void {
     const found = this.#of(id);
     found.times += 1;
     if (!held) found.failed ??= detail().slice(0, DETAIL_CHARS_MAX);
   }
 
-  /** Records why the requirement is not checked. */
+  /** Records that a requirement was skipped, and why. */
   skip(id: RequirementId, why: string): void {
     this.#of(id).skipped = why;
   }

@@ -1,10 +1,11 @@
 /**
- * Chooses the steps that become rows of generated tests. From everything that the exploration
- * tried, it takes one step for each thing that can be told apart: each element of the chart, and
- * for each transition every kind of answer and of change. A step that fewer moves lead to is
- * preferred. Steps from the same situation form one table.
+ * Selects the explored steps that become rows of the generated tests. It selects one step for each
+ * distinguishable behaviour: each statechart element and, for each transition, each distinct
+ * combination of emitted events, of changed context fields and of entered states. Steps with a
+ * shorter path from the start are preferred. Steps from the same run state form one table.
  *
- * Every path of bounded length was the alternative; they are too many, and they repeat each other.
+ * Rejected alternative: testing every path up to a maximum length, which produces too many
+ * redundant cases.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { visitedElements } from './coverage.ts';
@@ -14,24 +15,30 @@ import type { MachineEvent, Moment } from './machine-run.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 import { abbreviateMoves, nameOfMove, type Situation, tableOf, type Words } from './table.ts';
 
-/** The contents of a test file. */
+/**
+ * The test cases generated for one machine. Pass a suite to `sourceOf` to get the source of its
+ * test file.
+ */
 export interface Suite {
   readonly words: Words;
   readonly situations: readonly Situation[];
-  /** The number of rows, the starts included. */
+  /** Number of test rows, including the rows for starting the machine. */
   readonly steps: number;
-  /** How many rows go through each element of the chart. */
+  /** Number of test rows that cover each statechart element, by element name. */
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** The kind of an event: its type, and the value of every boolean field in it. */
+/** Classifies an event by its type and the values of its boolean fields. */
 const eventKind = (event: MachineEvent): string => {
   const { type, message } = event as MachineEvent & { readonly message?: MachineEvent };
   const claims = Object.entries(message ?? event).filter(([, value]) => typeof value === 'boolean');
   return `${message?.type ?? type}${canonicalText(Object.fromEntries(claims))}`;
 };
 
-/** What a step shows. A step is chosen if no step before it shows one of these. */
+/**
+ * Lists the behaviours that a step exercises. A step is selected if it exercises at least one
+ * behaviour that no earlier step does.
+ */
 const featuresOf = (exploration: Exploration, tried: TriedStep, outcome: Outcome): string[] => {
   const { entered, emitted, contextChanges } = outcome;
   const { after, when } = tried;
@@ -45,15 +52,18 @@ const featuresOf = (exploration: Exploration, tried: TriedStep, outcome: Outcome
     .join();
   return [
     ...elements,
-    ...[`says ${answer}`, `learns ${change}`, `enters ${entered}`].map(
+    ...[`emits ${answer}`, `changes ${change}`, `enters ${entered}`].map(
       (what) => `${taken.join()} ${what}`,
     ),
-    // Each condition of a composite guard separately.
+    // Treat each varied event field as its own behaviour, so that each condition of a composite
+    // guard gets a test case.
     ...(varies.length === 1 && asked.length > 0 ? [`${asked.join()} by ${varies}`] : []),
   ];
 };
 
-/** The steps that show something new, those after fewer moves first. */
+/**
+ * Selects the steps that exercise new behaviour, starting with those closest to the initial state.
+ */
 const chooseSteps = (exploration: Exploration): TriedStep[] => {
   const known = new Set(
     exploration.firsts.flatMap(({ first }) => visitedElements(exploration, first)),

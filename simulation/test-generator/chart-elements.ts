@@ -1,27 +1,32 @@
 /**
- * Names every element of a chart that tests can cover: its states, its transitions and the guards
- * on them. An element keeps its name as long as the chart around it keeps its shape.
+ * Names the statechart elements that tests can cover: states, transitions and guards. An element's
+ * name is stable as long as the structure of the surrounding statechart does not change.
  */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 
 export type TriggerKind = 'event' | 'after' | 'always' | 'done';
 
-/** One transition: one branch of what a state does at an event, after a delay, or at once. */
+/** A transition of a statechart: one branch of an event, delayed, eventless or done transition. */
 export interface TransitionElement {
-  /** The source state, the trigger, and which of several branches: `leader: detector.beat #2`. */
+  /**
+   * The source state, the trigger and the branch number, for example `leader: detector.beat #2`.
+   */
   readonly name: string;
   readonly from: string;
   readonly to?: string;
   readonly kind: TriggerKind;
   readonly trigger: string;
-  /** Counted from 0 among the branches with the same state and trigger. */
+  /** Zero-based index among the transitions that have the same source state and trigger. */
   readonly branch: number;
   readonly definition: AnyTransitionDefinition;
 }
 
 export const pathOf = ({ path }: AnyStateNode): string => path.join('.');
 
-/** The state of a snapshot as paths, one for each parallel region: `follower.voting`. */
+/**
+ * Converts an XState state value to dotted paths such as `follower.voting`, one for each parallel
+ * region.
+ */
 export const pathsIn = (value: unknown, above = ''): string[] => {
   const under = (name: string) => (above === '' ? name : `${above}.${name}`);
   if (typeof value === 'string') return [under(value)];
@@ -31,7 +36,7 @@ export const pathsIn = (value: unknown, above = ''): string[] => {
     : inside.flatMap(([name, deeper]) => pathsIn(deeper, under(name)));
 };
 
-/** This state and all states below it, in the order of the chart. */
+/** Returns a state node and all its descendants, in definition order. */
 export const nodesIn = (node: AnyStateNode): AnyStateNode[] => [
   node,
   ...Object.values(node.states).flatMap(nodesIn),
@@ -41,8 +46,8 @@ const delayText = (delay: unknown): string =>
   typeof delay === 'number' ? `${delay} ms` : String(delay);
 
 /**
- * The name of a transition, from its source state, its trigger and its branch, which is counted
- * from 0.
+ * Formats the name of a transition from its source state, its trigger and its zero-based branch
+ * index.
  */
 export const transitionName = (
   { from, kind, trigger }: Pick<TransitionElement, 'from' | 'kind' | 'trigger'>,
@@ -92,8 +97,8 @@ export const transitionsOf = ({ root }: AnyStateMachine): TransitionElement[] =>
   });
 
 /**
- * What XState keeps on a guard that `and`, `or`, `not` or `stateIn` made. Guards written inline
- * have no name.
+ * The properties that XState sets on a guard created by `and`, `or`, `not` or `stateIn`. An inline
+ * guard has neither `guards` nor `stateValue`.
  */
 interface CompositeGuard {
   readonly name: string;
@@ -101,7 +106,9 @@ interface CompositeGuard {
   readonly stateValue?: unknown;
 }
 
-/** A guard as the reader of a chart wants it: `isOther and (hasClaim or not isVoter)`. */
+/**
+ * Formats a guard as a readable expression, for example `isOther and (hasClaim or not isVoter)`.
+ */
 export const guardText = (guard: unknown): string => {
   if (typeof guard === 'string') return guard;
   if (typeof guard !== 'function') return (guard as { readonly type: string }).type;
@@ -112,7 +119,9 @@ export const guardText = (guard: unknown): string => {
   return guards.map(innerText).join(` ${name} `);
 };
 
-/** A guard of several conditions needs brackets around it. */
+/**
+ * Formats an operand of a composite guard, in parentheses if the operand has several conditions.
+ */
 const innerText = (guard: unknown): string => {
   const isRow =
     typeof guard === 'function' && ((guard as unknown as CompositeGuard).guards?.length ?? 0) > 1;

@@ -1,7 +1,7 @@
 /**
- * Determines how much of a chart the exploration has covered: each state, each transition, and both
- * answers of each guard. What is not covered is listed, with the reason if the event domain gives
- * one.
+ * Computes the statechart coverage of an exploration: every state, every transition and both
+ * outcomes of every guard. Each uncovered element is listed, with a reason if the event domain
+ * declares it unreachable.
  */
 import type { AnyStateMachine } from 'xstate';
 import { nodesIn, pathOf, pathsIn } from './chart-elements.ts';
@@ -18,34 +18,39 @@ export interface ChartElement {
 }
 
 export interface Uncovered extends ChartElement {
-  /** Why it cannot be covered; left out if no reason is known. */
+  /** The reason why the element is unreachable. Absent if the event domain specifies none. */
   readonly reason?: string;
 }
 
+/** The statechart coverage of the tests generated for one machine. */
 export interface Coverage {
   readonly machine: string;
   readonly covered: readonly ChartElement[];
   readonly uncovered: readonly Uncovered[];
-  /** Reasons that explain nothing, because the element is covered after all or does not exist. */
+  /** Stale keys of `unreachable`: their element is covered or does not exist. */
   readonly needless: readonly string[];
+  /** Number of run states that the exploration expanded. */
   readonly moments: number;
+  /** Number of steps that the exploration executed. */
   readonly steps: number;
+  /** Length of the longest path to an expanded run state. */
   readonly depth: number;
+  /** True if the exploration skipped no distinct run state. */
   readonly isExhausted: boolean;
 }
 
-/** All states that a state value stands for, with their parents. */
+/** Returns the paths of all active states in a state value, including their ancestors. */
 const activeStates = (value: unknown): string[] => pathsIn(value).flatMap(withParents);
 
-/** A state and its parents. */
+/** Returns a state path and the paths of its ancestors. */
 const withParents = (path: string): string[] => {
   const steps = path.split('.');
   return steps.map((_, k) => steps.slice(0, k + 1).join('.'));
 };
 
 /**
- * Everything that a moment covers, together with the move that led to it. That includes states that
- * were left again at once.
+ * Returns the statechart elements that a run state and the step leading to it cover, including
+ * transient states.
  */
 export const visitedElements = (
   { instrumented }: Pick<Exploration, 'instrumented'>,

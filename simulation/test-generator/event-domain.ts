@@ -1,8 +1,9 @@
 /**
- * The events that the exploration sends to a machine at each moment. For every event type that the
- * machine accepts there are examples made from the schema of the message or fact, with values that
- * mean something to the machine in its present state: its own term, the next, the one before. The
- * machine's own event domain describes what is special about it.
+ * Generates the events that the exploration sends to a machine in each state. For every event type
+ * that the machine accepts, examples are built from the schema of the message or local event. Field
+ * values are relative to the machine's current context, such as its own term, the next term and the
+ * previous term. A machine's event domain adds the values and events that are specific to that
+ * machine.
  */
 import type { AnyStateMachine } from 'xstate';
 import { facts, messages } from '../../protocol/cluster/event.ts';
@@ -13,41 +14,63 @@ import { examplesOf, type Fields, type Schema } from './schema-examples.ts';
 export type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Values of a field, the ordinary one first: fixed, or computed from the machine's context and the
- * fields that the event has so far.
+ * Candidate values for an event field, with the default first. Either a fixed list, or a function
+ * of the machine's context and the event's preceding fields.
  */
 export type Values = readonly unknown[] | ((context: Context, sofar: Fields) => readonly unknown[]);
 
 type HearMove = Move & { readonly type: 'hear' };
 
 /**
- * What the test generator needs to know about one machine. Modules of users describe their machines
- * by it too, under the name `Alphabet`.
+ * Describes the inputs and events with which the test generator explores a machine. The package
+ * exports this type as `Alphabet`. To describe your own machines, export an `alphabets` object from
+ * their module, keyed by each machine's export name.
+ *
+ * @example
+ * ```ts
+ * export const alphabets: Record<string, Alphabet> = {
+ *   barrierMachine: {
+ *     starts: { 'a barrier': undefined },
+ *     events: [{ type: 'coin.fell', cents: 100 }],
+ *     leaves: ['coin.fell'],
+ *   },
+ * };
+ * ```
  */
 export interface EventDomain {
   /**
-   * Inputs to start the machine with, each by a name for tests to show: `an observer`. The first is
-   * the usual one.
+   * Inputs to start the machine with. Each key, such as `an observer`, names its input in test
+   * titles. The first input is the default.
    */
   readonly starts: Readonly<Record<string, unknown>>;
-  /** Values by the name of a field, or of event type and field: `election.lean term`. */
+  /**
+   * Candidate values for event fields, keyed by field name (`term`) or by event type and field name
+   * (`election.lean term`).
+   */
   readonly values?: Readonly<Record<string, Values>>;
-  /** Events in addition to those made from schemas, and events of types that have no schema. */
+  /**
+   * Example events to send in addition to the generated ones. Use this for event types that have no
+   * schema.
+   */
   readonly events?: readonly MachineEvent[] | ((context: Context) => readonly MachineEvent[]);
-  /** Event types that are not made from their schema, because `events` has better ones. */
+  /** Event types for which no examples are generated, so that only those in `events` are sent. */
   readonly leaves?: readonly string[];
   /**
-   * Sequences of moves after the first start from which to explore further, because something that
-   * matters is far from the start. The last move of each always becomes a row.
+   * Event sequences that lead to states far from the initial state. Each sequence is applied to the
+   * first input, and the exploration continues from its result. The last step of each sequence
+   * always becomes a test row.
    */
   readonly openings?: readonly (readonly Move[])[];
-  /** How long the process may stall. In milliseconds. */
+  /**
+   * Durations of the process stalls to simulate, in milliseconds. Timers that expire during a stall
+   * fire late.
+   */
   readonly stallsMs?: readonly number[];
-  /** The number of differently shaped contexts to explore from in each state, at most. */
+  /** Maximum number of structurally distinct contexts to explore in each state. Defaults to 8. */
   readonly contextsMax?: number;
   /**
-   * Elements of the chart that cannot be covered, by name or by the beginning of names, each with
-   * the reason.
+   * Statechart elements that no test can reach. Each key is an element name or a prefix of one, and
+   * each value is the reason.
    */
   readonly unreachable?: Readonly<Record<string, string>>;
 }
@@ -57,10 +80,13 @@ const SCHEMAS: Readonly<Record<string, Schema>> = Object.fromEntries([
   ...Object.entries(facts).map(([type, schema]) => [type, schema as Schema]),
 ]);
 
-/** For an event that the protocol does not define, only its type is known. */
+/** Schema for event types that the protocol does not define. Their examples have only a `type`. */
 const NO_FIELDS: Schema = { type: 'object', properties: {} };
 
-/** A message as machines receive it: flat, with the fields of its header. */
+/**
+ * Adds the header fields to a payload schema, because machines receive header and payload as one
+ * flat event.
+ */
 function withHeader(payload: Schema): Schema {
   const header = {
     from: { type: 'string' },
@@ -81,11 +107,11 @@ const numberIn = (context: Context, key: string): number => {
   const value = context[key];
   return typeof value === 'number' ? value : 1;
 };
-/** The value itself, the next and the one before. */
+/** Returns the value, its successor and, if the value is positive, its predecessor. */
 const around = (value: number): number[] =>
   value > 0 ? [value, value + 1, value - 1] : [value, value + 1];
 
-/** What fields with these names usually mean. */
+/** Default candidate values for common field names. */
 const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
   from: (context) => [...PEERS, idIn(context)],
   peer: (context) => [...PEERS, idIn(context)],
@@ -97,7 +123,7 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
   store: (_, { from, peer }) => [`s${from ?? peer ?? 'a'}`, 'other'],
   node: ['a', 'c'],
   voters: (context) => [[...PEERS, idIn(context)].sort().map(voter), [voter('a')]],
-  // Codes are for alarms and the journal. No machine reads them.
+  // Codes are omitted because no machine reads them; only alarms and the journal use them.
   code: [undefined],
   former: [undefined],
   next: [undefined],
@@ -117,14 +143,18 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
 
 export const voter = (node: string) => ({ node, store: `s${node}` });
 
-/** The moves that are possible at a moment. */
+/**
+ * Returns a function that lists the possible moves in a run state: the example events and, if a
+ * timer is pending, a wait and the stalls.
+ */
 export const movesOf = (
   name: string,
   machine: AnyStateMachine,
   domain: EventDomain,
 ): ((moment: Moment) => readonly Move[]) => {
   const { values = {}, events = [], leaves = [], stallsMs = [] } = domain;
-  // XState's own events come from the clock. A domain can list them in `events` if it needs them.
+  // Skip XState's internal events, which come from the clock. A domain that needs one can list it
+  // in `events`.
   const types = machine.events.filter(
     (type) => !type.startsWith('xstate.') && !type.includes('*') && !leaves.includes(type),
   );
@@ -150,7 +180,7 @@ export const movesOf = (
             }),
           ),
         ),
-        // Each of these stands in the domain for its own reason, so each counts as different.
+        // Each explicit example was written for a purpose, so each counts as a separate variation.
         ...(typeof events === 'function' ? events(context) : events).map(
           (event, k): HearMove => ({ type: 'hear', event, varies: [`example ${k}`] }),
         ),
@@ -162,15 +192,15 @@ export const movesOf = (
 };
 
 /**
- * A reply goes to the machine that asked. The other value stands for a reply to another machine, or
- * to a request of long ago.
+ * Returns values for the fields that address a reply to the requesting machine. The non-matching
+ * value simulates a reply to another machine or to an outdated request.
  */
 const valuesByOwner = (name: string, type: string, field: string): Values | undefined => {
   if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];
   return field === 'owner' ? [name, 'other'] : undefined;
 };
 
-/** Each event once, as the first example that produced it. */
+/** Removes duplicate events and keeps the first occurrence of each. */
 const withoutDuplicates = (moves: readonly HearMove[]): Move[] => {
   const texts = new Map<string, HearMove>();
   for (const move of moves) {

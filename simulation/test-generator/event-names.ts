@@ -1,13 +1,13 @@
 /**
- * Names example events after what distinguishes them. The first of a type is called by its type
- * alone, others also by the fields in which they differ from the first.
+ * Assigns names to example events. The first event of a type is named by its type alone. Later
+ * events also list the fields in which they differ from the first.
  */
 import { canonicalText } from '../canonical-text.ts';
 import type { MachineEvent } from './machine-run.ts';
 
-/** Longer differences are cut. In characters. */
+/** Maximum length of the list of differing fields in an event name. Longer lists are truncated. */
 const DIFFERENCES_CHARS_MAX = 48;
-/** These signs have a meaning in tables. */
+/** Characters that belong to the table syntax and must not appear in event names. */
 const RESERVED_SIGNS = /[;→×`\n]/g;
 
 export class EventNames {
@@ -25,7 +25,7 @@ export class EventNames {
     return name;
   }
 
-  /** All events that have a name, by name. */
+  /** Returns all named events, keyed and sorted by name. */
   events(): Readonly<Record<string, MachineEvent>> {
     const named = [...this.#named.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     return Object.fromEntries(named.map(({ name, event }) => [name, event]));
@@ -54,7 +54,10 @@ export class EventNames {
   }
 }
 
-/** For an object or a list, only the texts that identify its parts. */
+/**
+ * Summarises a value for an event name. An object is reduced to its `kind`, `id` and `node` fields
+ * if it has any.
+ */
 const shortText = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(shortText).join(' ');

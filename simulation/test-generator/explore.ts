@@ -1,10 +1,9 @@
 /**
- * Explores a machine within its event domain, on XState's own graph of states and events
- * (`xstate/graph`). `state-selection.ts` decides from which of the moments reached the exploration
- * goes on; moments that fewer moves lead to come first.
+ * Explores the state space of a machine within its event domain, using `xstate/graph`. The search
+ * is breadth-first, and `state-selection.ts` decides which of the reached run states are expanded.
  *
- * XState's `createTestModel` does not serve: it rejects delays, and it takes paths for guards
- * without asking them.
+ * XState's `createTestModel` is unsuitable: it rejects delayed transitions, and it follows guarded
+ * transitions without evaluating the guards.
  */
 import type { ActorLogic, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { getAdjacencyMap } from 'xstate/graph';
@@ -14,28 +13,31 @@ import type { InstrumentedMachine } from './instrumented-machine.ts';
 import { MachineRun, type Moment, type Move, momentText } from './machine-run.ts';
 import { StateSelection } from './state-selection.ts';
 
-/** A step that was tried: a move at a moment, and its result. */
+/** An explored step: a move applied to a run state, and the resulting run state. */
 export interface TriedStep {
   readonly start: string;
-  /** The moves that lead to the moment. */
+  /** The moves that lead from the initial state to `before`. */
   readonly given: readonly Move[];
   readonly before: Moment;
   readonly when: Move;
   readonly after: Moment;
-  /** It is the last move of an opening, which always becomes a row. */
+  /** True for the last step of a sequence in `openings`. That step always becomes a test row. */
   readonly isEndOfOpening?: true;
 }
 
 export interface Exploration {
   readonly instrumented: InstrumentedMachine;
-  /** The first moment of each start. */
+  /** The initial run state for each named input. */
   readonly firsts: readonly { readonly start: string; readonly first: Moment }[];
-  /** In the order in which they were tried: after fewer moves first. */
+  /** All explored steps, in breadth-first order. */
   readonly tried: readonly TriedStep[];
-  /** How many moments the exploration went on from. */
+  /** Number of run states that were expanded. */
   readonly moments: number;
   readonly depth: number;
-  /** Nothing was left out, so what is not covered cannot be covered by these moves. */
+  /**
+   * True if the search skipped no distinct run state, which proves that the event domain cannot
+   * reach the uncovered elements.
+   */
   readonly isExhausted: boolean;
 }
 
@@ -61,7 +63,10 @@ export const explore = (
     return { run, start, first, explorer };
   });
   const [usual] = explorers;
-  if (!usual) throw new Error(`${name} has no start`);
+  if (!usual)
+    throw new Error(
+      `machine ${name} has no input: its event domain needs at least one entry in \`starts\``,
+    );
   return {
     instrumented: usual.run.machine,
     firsts: explorers.map(({ start, first }) => ({ start, first })),
@@ -97,7 +102,7 @@ class Explorer {
     return this.#selection.isComplete;
   }
 
-  /** Plays an opening step by step. */
+  /** Applies a sequence from `openings`, records each step, and returns the final run state. */
   playOpening(first: Moment, opening: readonly Move[]): Moment {
     const { run, start } = this.#options;
     return opening.reduce((before, when, k) => {
@@ -132,8 +137,8 @@ class Explorer {
       this.depth = Math.max(this.depth, reached.get(moment)?.given.length ?? 0);
       return false;
     };
-    // The graph expects the snapshots and events of an actor. Here moments and moves take their
-    // place.
+    // `getAdjacencyMap` expects actor snapshots and events. Run states and moves are passed
+    // instead, which requires the casts.
     getAdjacencyMap({ transition, getInitialSnapshot: () => first } as unknown as Logic, {
       events: (moment) =>
         this.#options.moves(moment as unknown as Moment) as readonly EventObject[],

@@ -1,9 +1,10 @@
 /**
- * Makes tests of a machine from the machine itself: explores it within its event domain, chooses a
- * case for everything that can be told apart, and determines how much of the chart is covered.
+ * Entry point of `greenwave/generate`. Generates tests from a machine definition: explores the
+ * machine within its event domain, selects a test case for each distinguishable behaviour, and
+ * computes the statechart coverage.
  *
- * The tests are written to files and kept, because tests that are made when they run agree with any
- * machine. A change of behaviour shows as a change of rows, for people to read.
+ * The tests are written to files and committed, because tests generated at run time would pass for
+ * any machine. A change in behaviour then appears as a diff of table rows that a reviewer can read.
  */
 import type { AnyStateMachine } from 'xstate';
 import { type Suite, suiteOf } from './case-selection.ts';
@@ -12,19 +13,38 @@ import type { EventDomain } from './event-domain.ts';
 import { explore } from './explore.ts';
 
 /**
- * The public entry `greenwave/generate`: what generated tests import, and what users need to make
- * tests of their own machines.
+ * Public API: the helpers that generated tests import, and the types and functions for generating
+ * tests of your own machines.
  */
 export type { EventDomain as Alphabet } from './event-domain.ts';
 export { retold, type Situation, type Words } from './table.ts';
 export { sourceOf } from './test-source.ts';
 
+/** The result of `generatePaths` for one machine. */
 export interface Generated {
+  /** The generated test cases. Pass them to `sourceOf` to get the source of a test file. */
   readonly suite: Suite;
+  /** The states, transitions and guard outcomes that the test cases do and do not cover. */
   readonly coverage: Coverage;
 }
 
-/** `name` is the machine's name, which tests show and by which replies to it are addressed. */
+/**
+ * Explores a machine and generates its test cases. The result is deterministic.
+ *
+ * @param name - The machine's name. It appears in the coverage report, and is the `owner` of
+ * replies addressed to the machine.
+ * @param machine - The XState machine to explore.
+ * @param domain - The inputs and events to explore the machine with.
+ * @returns The test suite and its statechart coverage.
+ * @throws If `domain.starts` is empty, or if the machine throws while it starts.
+ * @example
+ * ```ts
+ * const { suite, coverage } = generatePaths('barrier', barrierMachine, {
+ *   starts: { 'a barrier': undefined },
+ * });
+ * console.log(suite.steps, coverage.uncovered);
+ * ```
+ */
 export const generatePaths = (
   name: string,
   machine: AnyStateMachine,

@@ -1,8 +1,7 @@
 /**
- * Steps a copy of a machine as a pure function, and records what each step goes through: which
- * transitions are taken, and what each guard on the way answers. The copy has the machine's own
- * chart, guards and actions, with a marker among the actions of every transition and a recorder
- * around every guard.
+ * Steps a copy of a machine as a pure function, and records the transitions taken and the guard
+ * outcomes in each step. The copy has the same statechart, guards and actions as the original, plus
+ * a marker action on every transition and a recording wrapper around every guard.
  */
 import {
   type ActionFunction,
@@ -17,7 +16,7 @@ import {
 import { compiled, isCompiled } from '../stepper/compiled-machine.ts';
 import { guardText, type TransitionElement, transitionsOf } from './chart-elements.ts';
 
-/** An effect that a step asks for, in order. */
+/** A side effect that a step requests. */
 export type Effect =
   | { readonly kind: 'emit'; readonly event: EventObject }
   | {
@@ -27,29 +26,30 @@ export type Effect =
       readonly event: EventObject;
     }
   | { readonly kind: 'disarm'; readonly id: string }
-  /** A custom action, or one of XState, that acts on the world. */
+  /** Any other custom or built-in action with a side effect. */
   | { readonly kind: 'act'; readonly name: string };
 
 export interface StepResult {
   readonly snapshot: AnyMachineSnapshot;
   readonly effects: readonly Effect[];
-  /** The names of all transitions and guard outcomes that the step went through. */
+  /** The names of the transitions taken and the guard outcomes observed in the step. */
   readonly visited: readonly string[];
 }
 
-/** The name of one answer of a guard. */
+/** Returns the coverage name of a guard's true or false outcome. */
 export const outcomeName = (guard: string, isTrue: boolean): string => `${guard} is ${isTrue}`;
 
 type Guard = NonNullable<TransitionElement['definition']['guard']>;
 /**
- * What XState makes of `and`, `or` and `not`: a function with a method `check` that evaluates it.
+ * XState's internal form of an `and`, `or` or `not` guard: a function whose `check` method
+ * evaluates the guard.
  */
 interface CheckableGuard {
   readonly guards?: readonly Guard[];
   readonly check: (snapshot: unknown, at: unknown, self: unknown) => boolean;
 }
 
-/** Copies a machine. The copy is compiled only if the original is. */
+/** Copies a machine. The copy is compiled only if the original is compiled. */
 const copyOf = (machine: AnyStateMachine): AnyStateMachine => {
   const copy = machine.provide({});
   return isCompiled(machine) ? compiled(copy) : copy;
@@ -58,18 +58,24 @@ const copyOf = (machine: AnyStateMachine): AnyStateMachine => {
 export class InstrumentedMachine {
   readonly machine: AnyStateMachine;
   readonly transitions: readonly TransitionElement[];
-  /** Every guard, by its transition and text. Each should answer both true and false. */
+  /**
+   * The name of every guard, made of its transition and its expression. Full coverage requires both
+   * outcomes of each guard.
+   */
   readonly guards: readonly string[];
   /** The names of all transitions. */
   readonly transitionNames: ReadonlySet<string>;
-  /** The target state of each transition, as a path. Transitions without a target are left out. */
+  /**
+   * The target state path of each transition, by transition name. Targetless transitions are
+   * omitted.
+   */
   readonly targets: ReadonlyMap<string, string>;
   readonly #guardNames: string[] = [];
   #scope = this.#createScope();
   #effects: Effect[] = [];
   #visited: string[] = [];
 
-  /** With `isInstrumented: false` nothing is recorded, and the machine is used as it is. */
+  /** If `isInstrumented` is false, the machine is used unmodified and no coverage is recorded. */
   constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
     this.machine = isInstrumented ? copyOf(machine) : machine;
     this.transitions = transitionsOf(this.machine);
@@ -85,7 +91,7 @@ export class InstrumentedMachine {
     return this.#perform(() => this.machine.getInitialSnapshot(scope, input));
   }
 
-  /** Throws what the machine throws. */
+  /** Applies an event to a snapshot. Rethrows any error from the machine. */
   step(snapshot: AnyMachineSnapshot, event: EventObject): StepResult {
     return this.#perform(() => this.machine.transition(snapshot, event, this.#scope));
   }
@@ -110,14 +116,14 @@ export class InstrumentedMachine {
       never,
       never
     > = () => {
-      throw new Error('a mark is no action');
+      throw new Error('a coverage marker must not be executed as an action');
     };
     const marked = definition as unknown as { actions: unknown[]; guard?: Guard };
     marked.actions = [Object.assign(mark, { marks: name }), ...definition.actions];
     if (definition.guard) marked.guard = this.#recordingGuard(definition.guard, name);
   }
 
-  /** The same guard, with a recorder around it and around each guard that it consists of. */
+  /** Wraps a guard, and recursively each of its operands, so that every outcome is recorded. */
   #recordingGuard(guard: Guard, transition: string): Guard {
     const name = `${transition} [${guardText(guard)}]`;
     const composite = guard as unknown as Partial<CheckableGuard>;
@@ -139,7 +145,7 @@ export class InstrumentedMachine {
     return Object.assign(() => false, recorder) as unknown as Guard;
   }
 
-  /** An actor scope that performs nothing, because effects are returned as data. */
+  /** Creates an actor scope that records actions as data instead of executing them. */
   #createScope(): AnyActorScope {
     const self = createEmptyActor();
     return {
@@ -172,7 +178,7 @@ export class InstrumentedMachine {
       this.#effects.push({ kind: 'disarm', id: given.sendId ?? String(params) });
     } else if (type === 'xstate.raise') {
       const { id, delay, event } = given;
-      // An event that is raised without a delay has been handled within the step.
+      // An event raised without a delay has already been processed within the step.
       if (delay !== undefined) this.#effects.push({ kind: 'arm', id, delayMs: delay, event });
     } else this.#effects.push({ kind: 'act', name: type });
   }

@@ -1,6 +1,6 @@
-/** Where the source file of each machine is. */
+/** Maps each machine to its source file. */
 
-/** The folders of `machines/`, with the machines in each. */
+/** The subdirectories of `machines/` and the machines in each. */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   consensus: ['contract', 'election', 'electorate', 'lease', 'replica', 'timekeeper'],
   coordination: ['coordination'],
@@ -11,7 +11,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'vehicle-detection': ['arrivals'],
 };
 
-/** The path, from the root, of the source file that exports a machine. */
+/** Returns the path of a machine's source file, relative to the repository root. */
 export const fileOfMachine = (name: string): string => {
   const [room] = Object.entries(FOLDERS).find(([, names]) => names.includes(name)) ?? [];
   return `machines/${room === undefined ? '' : `${room}/`}${name}.ts`;

@@ -1,7 +1,7 @@
 /**
- * Runs a machine in virtual time, as a function from one moment to the next. A moment holds the
- * machine's snapshot, its running delays and the alarms that it asked the clock for. Time is a move
- * like any other: it passes until the next of these is due.
+ * Runs a machine in virtual time, as a pure function from one run state to the next. A run state
+ * holds the machine's snapshot and its pending timers: `after` delays and `clock.wake` requests.
+ * The passage of time is an explicit move that advances the clock to the next timer.
  */
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { canonicalText } from '../canonical-text.ts';
@@ -10,21 +10,22 @@ import { type Effect, InstrumentedMachine, type StepResult } from './instrumente
 export type MachineEvent = EventObject & Readonly<Record<string, unknown>>;
 
 /**
- * What can happen to a machine: it receives an event, or time passes, with or without what is due.
+ * An input to a run: the machine receives an event (`hear`), the next timer fires (`wait`), or time
+ * passes without firing timers (`stall`).
  */
 export type Move =
   | {
       readonly type: 'hear';
       readonly event: MachineEvent;
       /**
-       * The fields in which the event differs from an ordinary one of its type, or the number of
-       * the example.
+       * The fields in which the event differs from the default example of its type, or the index of
+       * an explicit example.
        */
       readonly varies?: readonly string[];
     }
-  /** Time passes until the next delay or alarm is due, which then fires. */
+  /** Advances the clock to the next timer and fires that timer. */
   | { readonly type: 'wait' }
-  /** The process stalls, and everything that falls due in the meantime is late. */
+  /** Simulates a process stall: timers that expire during the stall fire late. */
   | { readonly type: 'stall'; readonly ms: number };
 
 interface Timer {
@@ -37,21 +38,24 @@ export interface Moment {
   readonly snapshot: AnyMachineSnapshot;
   readonly nowMs: number;
   /**
-   * The machine's own delays, and the alarms that it asked the clock for, in the order in which
-   * they were started.
+   * The machine's pending `after` delays and `clock.wake` timers, in the order in which they were
+   * started.
    */
   readonly timers: readonly Timer[];
-  /** The ids of the timers that the last move started or restarted. */
+  /** The ids of the timers that the last step started or restarted. */
   readonly startedTimers: readonly string[];
-  /** The events that the last move made the machine emit. */
+  /** The events that the machine emitted in the last step. */
   readonly emitted: readonly MachineEvent[];
-  /** The transitions and guard outcomes that the last move went through. */
+  /** The transitions taken and the guard outcomes observed in the last step. */
   readonly visited: readonly string[];
-  /** What the machine threw at the last move. No move follows. */
+  /** The message of the error that the machine threw in the last step. An error ends the run. */
   readonly throws?: string;
 }
 
-/** A machine asks for an alarm by an event, so its run has to answer in the place of the clock. */
+/**
+ * Converts an emitted `clock.wake` event to a timer, because the run replaces the node's clock.
+ * Returns undefined for other events.
+ */
 const wakeOf = (event: MachineEvent): Timer | undefined => {
   if (event.type !== 'clock.wake') return undefined;
   const { id, atMs } = event as unknown as { id: string; atMs: number };
@@ -144,11 +148,14 @@ const withoutEffects = ({ snapshot, nowMs, timers }: Moment): Moment => ({
   visited: [],
 });
 
-/** The timer that is due first. Of two at the same time, the one that was started first. */
+/** Returns the timer that expires first. A tie goes to the timer that was started first. */
 export const nextTimer = ({ timers }: Pick<Moment, 'timers'>): Timer | undefined =>
   timers.reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
 
-/** Equal for moments that differ only in what the last move emitted and went through. */
+/**
+ * Serialises a run state for comparison. The key ignores the absolute time and what the last step
+ * emitted and visited.
+ */
 export const momentText = ({ snapshot, nowMs, timers, throws }: Moment): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;
   const left = timers.map(({ id, atMs }) => [id, atMs - nowMs]);

@@ -1,19 +1,24 @@
 /**
- * The visible result of a move: the new state, the events emitted, the changes of the context, and
- * which delays began or ended. This is what a row of a generated test expects.
+ * Computes the observable outcome of a step: the states entered, the events emitted, the context
+ * changes, and the delays that started or ended. Each row of a generated test asserts one outcome.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { pathsIn } from './chart-elements.ts';
 import type { MachineEvent, Moment } from './machine-run.ts';
 
 export interface Outcome {
-  /** The states that were entered, as paths; empty if all are as before. */
+  /** The paths of the states that were entered. Empty if the state did not change. */
   readonly entered: readonly string[];
   /** All events emitted and custom actions executed, in order. */
   readonly emitted: readonly MachineEvent[];
-  /** Changed fields of the context by path, `peers.a.atMs`. A field that was removed is null. */
+  /**
+   * The changed context fields by path, such as `peers.a.atMs`. A removed field has the value null.
+   */
   readonly contextChanges: Readonly<Record<string, unknown>>;
-  /** Delays that began, in milliseconds from now, and delays that ended, as null. */
+  /**
+   * Changed delays by name: the time remaining in milliseconds for a delay that started, or null
+   * for a delay that ended.
+   */
   readonly delayChanges: Readonly<Record<string, number | null>>;
   readonly throws?: string;
 }
@@ -21,7 +26,7 @@ export interface Outcome {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** The fields of `after` that differ from `before`. */
+/** Returns the fields of `after` that differ from `before`, keyed by dotted path. */
 const changesIn = (before: unknown, after: unknown, above = ''): Record<string, unknown> => {
   const [was, is] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
   const changed = [...new Set([...Object.keys(was), ...Object.keys(is)])].filter(
@@ -58,7 +63,7 @@ const delayChangesAfter = (
   return Object.fromEntries(all.filter(([name]) => name !== undefined));
 };
 
-/** The machine's state as paths, one for each parallel region. */
+/** Returns the paths of the machine's active states, one for each parallel region. */
 export const statesOf = ({ snapshot }: Moment): readonly string[] => pathsIn(snapshot.value);
 
 export const outcomeOf = (before: Moment, after: Moment): Outcome => {
@@ -72,7 +77,10 @@ export const outcomeOf = (before: Moment, after: Moment): Outcome => {
   };
 };
 
-/** The result of starting a machine. Of its context it lists what differs from the input. */
+/**
+ * Returns the outcome of starting a machine. The context changes are relative to the machine's
+ * input.
+ */
 export const startOutcome = (input: unknown, first: Moment): Outcome => ({
   entered: statesOf(first),
   emitted: first.emitted,

@@ -1,10 +1,10 @@
 /**
- * Example values for a JSON Schema. They are not random: they are the values at which behaviour may
- * change. The first of a list is the ordinary one; the others are at the bounds, or mean something
- * else.
+ * Generates example values for a JSON Schema. The values are deterministic and chosen where
+ * behaviour is likely to change. The first value of each list is the default; the others are
+ * boundary values or alternatives.
  */
 
-/** The keywords of JSON Schema that the protocol uses. */
+/** The subset of JSON Schema keywords that the protocol uses. */
 export interface Schema {
   readonly type?: string;
   readonly const?: unknown;
@@ -29,18 +29,18 @@ export interface Schema {
 export type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Values that a field may have here, the ordinary one first. `undefined` means that the field may
- * be missing.
+ * Returns the candidate values for a field, with the default first, or undefined to derive them
+ * from the schema. An `undefined` candidate omits the field.
  */
 export type Choose = (field: string, sofar: Fields) => readonly unknown[] | undefined;
 
 /**
- * Up to this number, all combinations of field values are made. Beyond it, one field at a time is
- * varied.
+ * Maximum number of field value combinations to enumerate in full. Above this limit, only one field
+ * is varied at a time.
  */
 const COMBINATIONS_MAX = 12;
 
-/** The patterns in the protocol's schemas, each with a text that matches. */
+/** A matching example string for each regular expression in the protocol's schemas. */
 const FITTING: readonly (readonly [RegExp, string])[] = [
   [/\[0-9a-f\]\{16\}/, '0123456789abcdef'],
   [/\{22\}/, 'abcdefghijklmnopqrstuv'],
@@ -72,8 +72,8 @@ export const valuesOf = (schema: Schema, choose: Choose): readonly unknown[] => 
 };
 
 /**
- * A list of the least permitted length, of one element at least, and an empty one if that is
- * permitted.
+ * Generates example arrays: one of the minimum length (at least one element), and an empty one if
+ * the schema allows it.
  */
 const listsOf = ({ items, prefixItems, minItems = 0 }: Schema, choose: Choose): unknown[] => {
   const places = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
@@ -85,7 +85,7 @@ const listsOf = ({ items, prefixItems, minItems = 0 }: Schema, choose: Choose): 
 
 type Lists = readonly (readonly [field: string, values: readonly unknown[]])[];
 
-/** An example, and the fields in which it differs from the ordinary one. */
+/** An example object and the fields in which it differs from the default example. */
 export interface Example {
   readonly object: Fields;
   readonly varies: readonly string[];
@@ -103,8 +103,8 @@ export const examplesOf = (schema: Schema, choose: Choose): Example[] => {
     return required.includes(field) ? values : [...values, undefined];
   };
   /**
-   * Builds an object field by field. Each field has the ordinary value, given the fields before it,
-   * unless it is in `fixed`.
+   * Builds an object field by field. A field takes its value from `fixed` if present, and otherwise
+   * its default, which may depend on the preceding fields.
    */
   const built = (fixed: Fields): { object: Fields; lists: Lists } => {
     const object: Record<string, unknown> = {};
@@ -126,8 +126,8 @@ export const examplesOf = (schema: Schema, choose: Choose): Example[] => {
 };
 
 /**
- * The fields that differ from the ordinary example, with their values, one record for each
- * variation.
+ * Lists the variations of the default example. Each variation holds only the fields that differ
+ * from the default.
  */
 const variationsOf = (lists: Lists): Fields[] => {
   const count = lists.reduce((product, [, { length }]) => product * length, 1);

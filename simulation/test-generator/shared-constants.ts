@@ -1,17 +1,22 @@
 /**
- * Finds long values that a test file would contain more than once, such as a timing or an
- * intersection, and makes constants of them. So the table of events stays readable, and a changed
- * value changes in one place.
+ * Extracts large values that a test file would repeat, such as timing settings or an intersection,
+ * into named constants. This keeps the event table readable, and a changed value changes only one
+ * definition.
  */
 import { Reference, Variation } from './source-layout.ts';
 
-/** Shorter values are repeated. In characters. */
+/**
+ * Minimum length of a value's JSON for the value to become a constant. Shorter values are repeated
+ * inline.
+ */
 const CONSTANT_CHARS_MIN = 160;
 
 export interface ExtractedConstants {
-  /** Values by name. A constant comes before those that refer to it. */
+  /**
+   * The constants as name and value pairs. Each constant precedes the constants that refer to it.
+   */
   readonly constants: readonly (readonly [name: string, value: unknown])[];
-  /** The given values, with references to the constants. */
+  /** The input values, with repeated parts replaced by references to the constants. */
   readonly values: readonly unknown[];
 }
 
@@ -35,7 +40,10 @@ const canBeConstant = (key: string, value: unknown, text: string): boolean =>
   !(value instanceof Variation) &&
   text.length > CONSTANT_CHARS_MIN;
 
-/** `taken` lists names that the file uses already. */
+/**
+ * Replaces repeated values with references to constants. `reservedNames` lists the identifiers that
+ * the test file already uses.
+ */
 export const extractConstants = (
   values: readonly unknown[],
   taken: readonly string[],
@@ -45,7 +53,8 @@ export const extractConstants = (
     const text = JSON.stringify(value) ?? '';
     const before = counts.get(text) ?? 0;
     if (canBeConstant(key, value, text)) counts.set(text, before + 1);
-    // What is inside a value that was counted before appears once, in its constant.
+    // Do not count the children of a repeated value again, because they appear only once, inside
+    // its constant.
     return before > 0 ? value : within(value, count, key);
   };
   for (const value of values) within(value, count, '');

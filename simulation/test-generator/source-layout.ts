@@ -1,8 +1,8 @@
 /**
- * Formats plain values as TypeScript, in as few lines of 100 columns as stay readable. What does
- * not fit on one line fills several; only an element that is longer still gets lines of its own.
- *
- * Generated files are read, and compared as text, so their layout must not depend on a formatter.
+ * Formats plain values as compact TypeScript source of at most 100 columns. The elements of a value
+ * that does not fit on one line are packed into several lines, and only an element that is itself
+ * too long gets its own lines. Generated files are reviewed and compared as text, so their layout
+ * must not depend on an external formatter.
  */
 const WIDTH = 100;
 const STEP = 2;
@@ -15,7 +15,7 @@ const quoted = (text: string): string => {
 
 const keyOf = (key: string): string => (NAME.test(key) ? key : quoted(key));
 
-/** A constant of the file, by its name. */
+/** A reference to a named constant in the generated file. */
 export class Reference {
   readonly name: string;
 
@@ -24,7 +24,7 @@ export class Reference {
   }
 }
 
-/** An object that equals another one, which has a name, except for some fields. */
+/** An object that is written as a spread of a named object plus the fields that differ. */
 export class Variation {
   readonly of: string;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -35,7 +35,7 @@ export class Variation {
   }
 }
 
-/** The elements of a list or an object, each with the text before it. */
+/** The elements of an array or an object, each paired with its prefix, such as `key: `. */
 type Pieces = readonly (readonly [before: string, value: unknown])[];
 
 const piecesOf = (value: unknown): Pieces | undefined => {
@@ -61,7 +61,10 @@ const onOneLine = (value: unknown): string => {
   return text === '' ? '{}' : `{ ${text} }`;
 };
 
-/** `taken` is the number of columns that the surrounding text needs on the first line. */
+/**
+ * Formats a value as TypeScript source. `prefixWidth` is the number of columns that the preceding
+ * text occupies on the first line.
+ */
 export const formatValue = (value: unknown, indent: number, taken: number): string => {
   const line = onOneLine(value);
   const pieces = piecesOf(value);
@@ -80,13 +83,16 @@ const fillLines = (pieces: Pieces, indent: number): string[] => {
     const joins = isOpen && !text.includes('\n') && longer.length <= WIDTH;
     if (joins) lines[lines.length - 1] = longer;
     else lines.push(' '.repeat(indent) + text);
-    // An element of several lines stands alone.
+    // A multi-line element does not share its last line with the next element.
     isOpen = !text.includes('\n');
   }
   return lines;
 };
 
-/** A table of named values, each on lines of its own. `first` is a line before them. */
+/**
+ * Formats an object literal with one property per line. The optional `firstLine` is inserted before
+ * the properties.
+ */
 export const formatTable = (values: Readonly<Record<string, unknown>>, first?: string): string => {
   const lines = Object.entries(values).map(([key, value]) => {
     const isShort = value instanceof Reference && value.name === key;
@@ -97,6 +103,6 @@ export const formatTable = (values: Readonly<Record<string, unknown>>, first?: s
   return all.length === 0 ? '{}' : `{\n${all.join('')}}`;
 };
 
-/** A text of several lines as a template literal. */
+/** Escapes a multi-line string as a template literal. */
 export const templateLiteral = (text: string): string =>
   `\`${text.replaceAll('\\', '\\\\').replaceAll('`', '\\`').replaceAll('${', '\\${')}\``;

@@ -1,22 +1,23 @@
 /**
- * Selects the moments from which the exploration goes on. The number of contexts is unlimited, so
- * in each state only a limited number of differently shaped ones is taken, and a few more of known
- * shapes, because a guard may count. Two moments have the same shape if their contexts have, and
- * the same delays run.
+ * Selects the run states that the exploration expands. The number of possible contexts is
+ * unbounded, so each state is expanded only for a limited number of distinct context shapes. A few
+ * more contexts of known shapes are also expanded, because a guard may depend on a counter. Two run
+ * states have the same shape if their contexts have the same shape and the same timers are pending.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { pathsIn } from './chart-elements.ts';
 import { type Moment, momentText } from './machine-run.ts';
 
 /**
- * The number of differently shaped contexts in each state, unless the event domain sets another.
+ * Default limit on the number of distinct context shapes to expand in each state. An event domain
+ * can override it with `contextsMax`.
  */
 const NEW_SHAPES_MAX = 8;
-/** The number of additional contexts in each state whose shape is known. */
+/** Maximum number of additional contexts with an already known shape to expand in each state. */
 const SAME_SHAPE_MAX = 4;
 
 export class StateSelection {
-  /** Whether nothing was left out except repetitions. */
+  /** True while only duplicate run states have been rejected. */
   isComplete = true;
   readonly #contextsMax: number;
   readonly #known = new Set<string>();
@@ -26,7 +27,10 @@ export class StateSelection {
     this.#contextsMax = contextsMax ?? NEW_SHAPES_MAX;
   }
 
-  /** Whether the exploration goes on from this moment. Call it once for each moment. */
+  /**
+   * Returns true if the exploration should expand the run state. Must be called only once for each
+   * run state.
+   */
   accepts(moment: Moment): boolean {
     const text = momentText(moment);
     if (this.#known.has(text)) return false;
@@ -52,13 +56,13 @@ const DEPTH_MAX = 3;
 const LENGTH_MAX = 3;
 const NAME_MAX = 24;
 
-/** Fields that hold an instant. */
+/** Matches the names of context fields that hold a timestamp. */
 const INSTANT = /(At|Ms)$/;
 
 /**
- * The shape of a value: what it consists of, but not how much of it. A number is reduced to its
- * sign, an instant to past, present or future, and a list to its first elements. Short texts stay
- * as they are, because they are names.
+ * Reduces a value to its shape, which keeps the structure and drops the magnitudes. A number
+ * becomes its sign, a timestamp becomes past, present or future, and an array keeps only its first
+ * elements. Short strings are kept, because they are usually identifiers.
  */
 const shapeOf = (value: unknown, nowMs: number, depth = 0): string => {
   if (value === null || value === undefined) return '-';

@@ -1,18 +1,18 @@
 /**
- * Writes outcomes as text that people can read: `open; says motor.up; paid = 0`. Tests compare the
- * text, which is never parsed back, except for the names of moves.
+ * Formats outcomes as human-readable table rows, such as `open; says motor.up; paid = 0`. Tests
+ * compare rows as text; only the move names are ever parsed.
  */
 import { digestOf } from '../../protocol/digest.ts';
 import type { Outcome } from './outcome.ts';
 
-/** Longer values are replaced by their digest. In characters. */
+/** Maximum length of a formatted value. A longer value is replaced by its length and digest. */
 const VALUE_CHARS_MAX = 300;
 const WIDTH = 100;
 const ROW = '  ';
 const PART = '    ';
 const CONTINUATION = '      ';
 
-/** Text that needs no quotes. */
+/** Matches strings that can be written without quotes. */
 const PLAIN = /^[\w*/.:-]+( [\w*/.:-]+)*$/;
 const READS_AS_ANOTHER_TYPE = /^(true|false|null|-?\d+(\.\d+)?)$/;
 
@@ -53,7 +53,7 @@ const outcomeParts = ({ emitted, contextChanges, delayChanges, throws }: Outcome
   ];
 };
 
-/** Breaks a text at spaces into lines of 100 columns. */
+/** Wraps text at spaces into indented lines of at most 100 columns. */
 const wrapped = (text: string): string => {
   const [head = '', ...words] = text.split(' ');
   const lines = [`${PART}${head}`];
@@ -65,7 +65,7 @@ const wrapped = (text: string): string => {
   return lines.join('\n');
 };
 
-/** One line if there is room, otherwise each part on lines of its own. */
+/** Formats a row on one line if it fits, and otherwise starts a new line for each part. */
 const row = (head: string, parts: readonly string[]): string => {
   const line = `${ROW}${[head, ...parts].join('; ')}`;
   if (line.length <= WIDTH) return line;
@@ -87,7 +87,7 @@ export const outcomeRow = (when: string, outcome: Outcome): string => {
   return row(`${when}${ARROW}${where}`, outcomeParts(outcome));
 };
 
-/** The moves of a table, in order. */
+/** Extracts the move name from each row of a table, in order. */
 export const movesIn = (table: string): string[] =>
   table.split('\n').flatMap((line) => {
     const isRow = line.startsWith(ROW) && line[ROW.length] !== ' ' && line.includes(ARROW);

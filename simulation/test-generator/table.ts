@@ -1,29 +1,39 @@
 /**
- * One table of a generated test: a situation, described by the moves that lead to it, and the
- * outcome of each of several events there. A test replays the table on the machine, writes it
- * again, and expects the same text.
+ * Renders and replays the tables of generated tests. A table describes one run state by the moves
+ * that lead to it, and lists the outcome of several alternative moves from that state. A test
+ * replays the table on the machine, renders it again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
 import { type MachineEvent, MachineRun, type Moment, type Move } from './machine-run.ts';
 import { outcomeOf, startOutcome, statesOf } from './outcome.ts';
 import { givenRow, movesIn, outcomeRow, startRow } from './table-text.ts';
 
-/** What the names in tables stand for. */
+/** The definitions of the names that the tables of a generated test use. */
 export interface Words {
+  /** The machine inputs, by name. */
   readonly starts: Readonly<Record<string, unknown>>;
+  /** The example events, by name. */
   readonly events: Readonly<Record<string, MachineEvent>>;
 }
 
+/** One generated test case: a state under test and the expected outcomes in that state. */
 export interface Situation {
-  /** The start and the moves from there: `a node; timekeeper.synced; wait × 2`. */
+  /**
+   * The name of the input, followed by the moves that lead to the state under test, for example `a
+   * node; timekeeper.synced; wait × 2`.
+   */
   readonly given: string;
+  /** The expected outcomes as text, with one row for each move from the state under test. */
   readonly table: string;
 }
 
 const SEPARATOR = '; ';
 const REPEATED = /^(.*) × (\d+)$/;
 
-/** Writes equal moves in a row as one with a count. */
+/**
+ * Joins the input name and the move names into a test title. Consecutive identical moves are
+ * collapsed to `name × count`.
+ */
 export const abbreviateMoves = (start: string, moves: readonly string[]): string => {
   const runs: { name: string; count: number }[] = [];
   for (const name of moves) {
@@ -51,7 +61,8 @@ const moveNamed = (name: string, { events }: Words): Move => {
   if (event) return { type: 'hear', event };
   if (name === 'wait') return { type: 'wait' };
   const [, ms] = /^stall (\d+)$/.exec(name) ?? [];
-  if (ms === undefined) throw new Error(`no move is called ${name}`);
+  if (ms === undefined)
+    throw new Error(`unknown move ${name}: expected an event name, wait, or stall with a duration`);
   return { type: 'stall', ms: Number(ms) };
 };
 
@@ -60,7 +71,10 @@ export interface TableRow {
   readonly after: Moment;
 }
 
-/** `started` holds the machine's input if nothing has happened since its start. */
+/**
+ * Renders a table. `started` holds the machine's input if the table describes the initial state,
+ * and is undefined otherwise.
+ */
 export const tableOf = (
   before: Moment,
   rows: readonly TableRow[],
@@ -72,8 +86,19 @@ export const tableOf = (
 };
 
 /**
- * Replays a table on a machine and writes it again. Generated tests expect the text that they
- * contain.
+ * Replays a table of a generated test on a machine and renders the actual outcomes. The result
+ * equals the original table if the machine's behaviour has not changed.
+ *
+ * @param machine - The machine under test.
+ * @param definitions - The inputs and events that the names in the table refer to.
+ * @param situation - The moves that lead to the state under test, and the expected table.
+ * @returns The table, rendered from the machine's actual behaviour.
+ * @throws If a move is not a defined event, `wait` or `stall N`.
+ * @example
+ * ```ts
+ * const actual = retold(barrierMachine, { starts, events }, { given: 'a barrier', table });
+ * expect(actual).toBe(table);
+ * ```
  */
 export const retold = (
   machine: AnyStateMachine,

@@ -1,8 +1,8 @@
 /**
- * Finds where traffic comes from at an intersection, as unit vectors from its centre, north
- * upwards. District files seldom give directions, so they are derived from links, movements and
- * names. The map and the queue model share this code, so that vehicles wait where their signal is
- * drawn.
+ * Finds the approach directions of an intersection, as unit vectors from its centre with north up.
+ * District files rarely specify directions, so they are derived from links, movements and signal
+ * group names. The map and the queue model share this code, so that vehicles wait where their
+ * signal is drawn.
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 
@@ -17,16 +17,14 @@ const COMPASS: Record<string, Vector> = {
   S: { x: 0, y: -1 },
   W: { x: -1, y: 0 },
 };
-/**
- * A street counts as the approach of a compass letter if it lies within this angle of it. A cosine.
- */
+/** Cosine of the largest angle (50°) between two directions that are treated as the same street. */
 export const SAME_STREET = Math.cos((50 * Math.PI) / 180);
 
 export interface Around {
   readonly intersection: Intersection;
   readonly links: readonly Link[];
   readonly places: ReadonlyMap<string, Vector>;
-  /** Directions of the streets to other intersections. */
+  /** Directions of the streets that lead to neighbouring intersections. */
   readonly streets: readonly Vector[];
   readonly at: Vector;
 }
@@ -53,8 +51,8 @@ export const around = (
 };
 
 /**
- * The directions from which a group's traffic comes: by links, else by movements, else by the
- * group's name.
+ * Returns the directions from which a signal group's traffic approaches. Uses the links if
+ * possible, then the names of the group's movements, then the group's id.
  */
 export const approachesOf = (
   group: Group,
@@ -74,7 +72,10 @@ export const approachesOf = (
   return [];
 };
 
-/** The directions of the compass letters in a name: `NS`, `W-s`, `walk-E`, `a1.N-walk`. */
+/**
+ * Parses the compass letters in a name such as `NS`, `W-s`, `walk-E` or `a1.N-walk` into
+ * directions.
+ */
 const compassOf = (name: string): Vector[] => {
   const found = name.match(/(?:^|[.\-_])([NESW]{1,4})(?=$|[.\-_])/)?.[1] ?? '';
   return [...found].flatMap((letter) => COMPASS[letter] ?? []);
@@ -93,13 +94,13 @@ export const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 export const distinct = (vectors: readonly Vector[]): Vector[] =>
   vectors.filter((one, k) => vectors.findIndex((other) => dot(one, other) > 0.999) === k);
 
-/**
- * Turns in the order of their lanes from the middle of the street to the kerb, where traffic keeps
- * right.
- */
+/** SUMO turn directions in lane order, from the centre line to the kerb, for right-hand traffic. */
 const TURN_ORDER = 'tLlsRr';
 
-/** The position of a lane with these turns: the smaller, the nearer to the middle of the street. */
+/**
+ * Returns the sort key of a lane that allows the given turns. A smaller value is closer to the
+ * centre line.
+ */
 export const rankOf = (turns: string): number => {
   const places = [...turns].map((turn) => TURN_ORDER.indexOf(turn));
   return places.length === 0
@@ -107,7 +108,10 @@ export const rankOf = (turns: string): number => {
     : places.reduce((sum, place) => sum + place, 0) / places.length;
 };
 
-/** A short name of a direction for people: `N`, `SE`, or degrees between them. */
+/**
+ * Formats a direction as a compass point such as `N` or `SE`, or in degrees if it is not a multiple
+ * of 45°.
+ */
 export const compass = ({ x, y }: Vector): string => {
   const degrees = (Math.round((Math.atan2(x, y) * 180) / Math.PI) + 360) % 360;
   const names = ['N', 'NE', 'E', 'SE', 'S', 'SW', 'W', 'NW'];

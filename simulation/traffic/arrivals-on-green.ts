@@ -1,37 +1,37 @@
 /**
- * Records when each vehicle would reach its stop line if nothing held it up, like an advance
- * detector that knows the speed limit (setback detection; Day et al. 2014, "Performance measures
- * for traffic signal systems", Purdue). The share of arrivals during green shows how well the
- * signals fit the traffic, whatever queue is there. It does not depend on what the nodes sense.
+ * Records when each vehicle would reach its stop line at free-flow speed, like an advance detector
+ * that knows the speed limit (setback detection; Day et al. 2014, "Performance measures for traffic
+ * signal systems", Purdue). The share of arrivals on green measures how well the signal timing fits
+ * the traffic, regardless of queues. The measure is independent of the nodes' own sensors.
  */
 
 import type { Sighting } from './sighting.ts';
 
 /**
- * Vehicles are detected at this distance from the stop line, or where they start if that is nearer.
- * In metres.
+ * Distance from the stop line at which vehicles are detected. A vehicle that starts closer is
+ * detected at its starting position.
  */
 const SETBACK_M = 120;
 
 export interface Arrival {
   readonly intersection: string;
   readonly group: string;
-  /** In seconds of the clock that `observe` is called with. */
+  /** Projected arrival time at the stop line, in seconds on the clock passed to `observe`. */
   readonly atS: number;
 }
 
 export class Arrivals {
   readonly all: Arrival[] = [];
   readonly #speedOf: (intersection: string, group: string) => number;
-  /** The intersection at which each vehicle was detected last. */
+  /** The intersection at which each vehicle was last detected. */
   #noticed = new Map<string, string>();
 
-  /** `speedOf`: the speed limit of a group's approach, in metres a second. */
+  /** `speedOf` returns the speed limit on a signal group's approach, in metres per second. */
   constructor(speedOf: (intersection: string, group: string) => number) {
     this.#speedOf = speedOf;
   }
 
-  /** Takes the sightings of all vehicles at one instant. */
+  /** Records new arrivals from the positions of all vehicles at one point in time. */
   observe(timeS: number, sightings: readonly Sighting[]): void {
     const noticed = new Map<string, string>();
     for (const { vehicle, intersection, group, distanceM } of sightings) {

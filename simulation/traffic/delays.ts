@@ -1,27 +1,32 @@
 /**
- * Computes the mean delay of the vehicles that left the district lately, for the figures of a live
- * district.
+ * Computes the mean delay of the vehicles that have left the district, for the live traffic
+ * statistics.
  */
 
-/** The period of the recent mean. In milliseconds. */
+/** Length of the sliding window for the recent mean delay. */
 const RECENT_MS = 300_000;
 
-/** The figures of the traffic at an instant. */
+/** Traffic statistics at one point in time. */
 export interface TrafficFigures {
-  /** Vehicles on the roads, and how many of them stand. */
+  /**
+   * Number of vehicles on the roads (`inside`), and the number of those that are stopped (`queue`).
+   */
   readonly inside: number;
   readonly queue: number;
-  /** Vehicles that wait for room to enter. */
+  /** Number of vehicles that are waiting for space to enter the district. */
   readonly outside: number;
-  /** Totals since the model began. */
+  /**
+   * Total numbers of vehicles that have arrived (`came`) and departed (`left`) since the simulation
+   * started.
+   */
   readonly came: number;
   readonly left: number;
   /**
-   * Mean delay of the vehicles that left in the last five minutes; undefined without any. In
-   * seconds.
+   * Mean delay of the vehicles that left the district in the last five minutes, or undefined if
+   * none did.
    */
   readonly delayS: number | undefined;
-  /** The same since the model began. */
+  /** Mean delay of all vehicles that have left the district since the simulation started. */
   readonly meanDelayS: number | undefined;
 }
 

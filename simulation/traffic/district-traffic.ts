@@ -1,14 +1,15 @@
 /**
- * Runs the queue model for a district, second by second, and hands its sensor readings to the nodes
- * and its journal lines to the page. `greenwave up` runs it on the monotonic clock beside real
- * lamps, and a city in the page runs the same code in virtual time.
+ * Runs the queue model for a district in one-second steps, and passes its sensor readings to the
+ * nodes and its journal lines to the web UI. `greenwave up` runs it on the monotonic clock with
+ * real lamp drivers, and the simulation in the web UI runs the same code in virtual time.
  *
- * Journal lines are flat lists: the roads once, then id, lane and decimetres of each vehicle, one
- * line a second. That takes some 14 bytes a vehicle, and is thinned out beyond a thousand vehicles.
- * The page draws vehicles between their last two reported places, a second late, so that none is
- * shown where it has not been. Lines carry no speeds, because vehicles would then be drawn beyond
- * the end of a queue and back. They are part of the journal, so that traffic can be replayed and
- * saved with it.
+ * The journal lines hold flat arrays: one line describes the roads, and then one line per second
+ * holds the id, lane and position (in decimetres) of each vehicle. This takes about 14 bytes per
+ * vehicle, and positions are written less often above 1,000 vehicles. The web UI interpolates
+ * between the last two positions of a vehicle, one second behind, so it never draws a vehicle where
+ * it has not been. The lines contain no speeds, because extrapolation would make vehicles overshoot
+ * the end of a queue and jump back. The lines are part of the journal, so that traffic is saved and
+ * replayed with it.
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -25,22 +26,24 @@ import { STEP_MS } from './vehicle.ts';
 export interface DistrictTrafficOptions {
   readonly district: District;
   readonly chance: Chance;
-  /** When the traffic begins. In milliseconds of the clock that `passTo` is called with. */
+  /** Start time of the traffic, on the clock passed to `advanceTo`. */
   readonly startMs: number;
-  /** For how long vehicles have come and waited at red lights before. In seconds. */
+  /** Warm-up period before `startMs`, during which vehicles arrive and queue at red signals. */
   readonly waitedS?: number;
-  /** Vehicles an hour that enter the district; ordinary demand by default. */
+  /**
+   * Number of vehicles per hour that enter the district. Defaults to the estimated baseline demand.
+   */
   readonly perHour?: number | undefined;
   readonly sensing: Sensing;
   readonly tell: (line: TrafficLine) => void;
-  /** Called with the readings of an intersection's sensors for each second. */
+  /** Called once per simulated second with the sensor readings of each intersection. */
   readonly sense: (intersection: string, read: Read) => void;
 }
 
-/** A line of the journal, before it gets its time. */
+/** A traffic journal line without its timestamp and node name. */
 export type TrafficLine = ({ kind: 'roads' } & RoadsTold) | ({ kind: 'traffic' } & TrafficTold);
 
-/** The complete journal line at the time `t`. */
+/** Completes a traffic journal line with the timestamp `t` and the node name. */
 export const stamped = (line: TrafficLine, t: number): JournalLine => ({
   t,
   node: 'traffic',
@@ -48,13 +51,13 @@ export const stamped = (line: TrafficLine, t: number): JournalLine => ({
 });
 
 /**
- * For each thousand vehicles on the roads, their places are written one second less often: every
- * second step, every third.
+ * Each multiple of this number of vehicles on the roads adds one second to the interval at which
+ * vehicle positions are written.
  */
 const VEHICLES_A_LINE = 1000;
 /**
- * After a longer gap between two calls, the model skips the gap: a suspended computer moves no
- * traffic.
+ * Longest gap between two calls of `advanceTo` that is simulated. A longer gap, for example after a
+ * system suspend, is skipped.
  */
 const GAP_MS_MAX = 10_000;
 
@@ -75,7 +78,7 @@ export class DistrictTraffic {
     this.#sensors = new QueueSensors(this.#model, sensing);
   }
 
-  /** Writes the line that describes the roads; a journal needs it before all others. */
+  /** Emits the journal line that describes the roads. It must precede all other traffic lines. */
   begin(): void {
     const { all } = this.#model.roads;
     const roads = all.map(({ from, to, towards, lengthM, lanes }) => ({
@@ -95,7 +98,7 @@ export class DistrictTraffic {
     return this.#model.figures();
   }
 
-  /** The demand in vehicles an hour. */
+  /** The current demand, in vehicles per hour. */
   get perHour(): number {
     return this.#model.perHour;
   }
@@ -104,12 +107,12 @@ export class DistrictTraffic {
     this.#model.demand(perHour);
   }
 
-  /** Sets the lamps that an intersection shows from now on. */
+  /** Sets the lamp states of an intersection from `nowMs` onwards. */
   show(intersection: string, lamps: Lamps, nowMs: number): void {
     this.#model.show(intersection, lamps, nowMs - this.#startMs);
   }
 
-  /** Runs all seconds that are over by now. */
+  /** Runs all one-second steps that have elapsed by `nowMs`. */
   passTo(nowMs: number): void {
     const behindMs = nowMs - this.#startMs - this.#model.nowMs;
     if (behindMs > GAP_MS_MAX) this.#startMs += behindMs - STEP_MS;

@@ -1,27 +1,30 @@
 /**
- * Generates demand: which vehicles enter the district when, and which way they turn. Arrivals on
- * each road are a Poisson process, and at each intersection most vehicles drive straight on. The
- * same seed and demand give the same vehicles.
+ * Generates traffic demand: when vehicles enter the district and which way they turn. Arrivals on
+ * each entry road follow a Poisson process, and most vehicles go straight at each intersection. The
+ * same seed and demand produce the same vehicles.
  */
 import type { Plan } from '../../protocol/district/plan.ts';
 import { ordinaryDemand, SHARES } from './ordinary-demand.ts';
 import type { Choice, Road, Roads } from './roads.ts';
 
-/** Random numbers from 0 to less than 1, with an independent stream for each name. */
+/** Returns an independent stream of random numbers in [0, 1) for each name. */
 export type Chance = (name: string) => () => number;
 
 const HOUR_MS = 3_600_000;
 
 interface Entry {
   readonly road: Road;
-  /** The road's part of the total demand. */
+  /** The entry road's share of the total demand. */
   readonly share: number;
   readonly draw: () => number;
   nextMs: number;
 }
 
 export class Drivers {
-  /** The demand that the greens of the district serve easily. In vehicles an hour. */
+  /**
+   * The baseline demand in vehicles per hour, which the district's green times serve without
+   * growing queues.
+   */
   readonly ordinaryPerHour: number;
   readonly #entries: Entry[];
   readonly #turns: () => number;
@@ -44,15 +47,15 @@ export class Drivers {
   }
 
   /**
-   * Changes the demand from `nowMs` on. Pending arrivals are drawn anew, which is right because a
-   * Poisson process has no memory.
+   * Changes the demand from `nowMs` onwards. Resampling the pending arrivals is valid because a
+   * Poisson process is memoryless.
    */
   demand(perHour: number, nowMs: number): void {
     this.#perHour = perHour;
     for (const entry of this.#entries) this.#next(entry, nowMs);
   }
 
-  /** The arrivals before an instant, road by road. */
+  /** Yields the vehicle arrivals before `untilMs`, grouped by entry road. */
   *until(untilMs: number): Generator<{ road: Road; atMs: number }> {
     for (const entry of this.#entries) {
       while (entry.nextMs < untilMs) {
@@ -63,7 +66,10 @@ export class Drivers {
     }
   }
 
-  /** Draws the turn at the end of a road; undefined where the road leads out of the district. */
+  /**
+   * Samples the turn that a vehicle takes at the end of a road. Returns undefined if the road
+   * leaves the district.
+   */
   choice(road: Road): Choice | undefined {
     const { choices } = road;
     if (choices.length === 0) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Holds vehicles at the edge of the district until their road has room, and counts their waiting
- * time.
+ * Queues vehicles at the district boundary until their entry road has space, and adds the waiting
+ * time to their delay.
  */
 
 import type { Choice, Road } from './roads.ts';
@@ -15,12 +15,12 @@ interface Waiting {
 export class Entrances {
   readonly #waiting = new Map<Road, Waiting[]>();
 
-  /** How many vehicles wait. */
+  /** Number of vehicles waiting to enter the district. */
   get count(): number {
     return [...this.#waiting.values()].reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** A vehicle arrives at the beginning of a road. */
+  /** Queues a vehicle at the start of an entry road. */
   arrive(road: Road, one: Waiting): void {
     const waiting = this.#waiting.get(road);
     if (waiting) waiting.push(one);
@@ -28,8 +28,8 @@ export class Entrances {
   }
 
   /**
-   * Vehicles enter in the order of their arrival; the first one holds up the others until it has
-   * room.
+   * Admits vehicles in arrival order. The first vehicle in a queue blocks the others until there is
+   * space for it.
    */
   letIn(untilMs: number, enter: (vehicle: Vehicle, road: Road, choice?: Choice) => boolean): void {
     for (const [road, waiting] of this.#waiting) {

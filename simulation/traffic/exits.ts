@@ -1,19 +1,23 @@
 /**
- * Finds the road to which a turn leads: the link in that direction, or a road out of the district.
+ * Finds the road that a turn leads to: the link in that direction or, if there is none, an exit
+ * road that leaves the district.
  */
 import type { Link } from '../../protocol/district/district.ts';
 import { direction, dot, SAME_STREET, type Vector } from './approaches.ts';
 import type { Direction, Road } from './roads.ts';
 
-/** The road taken by traffic of `group` that comes from `towards` and makes this turn. */
+/**
+ * Returns the road that traffic of signal group `group` takes when it approaches from `towards` and
+ * makes the given turn.
+ */
 export type Exits = (group: string, towards: Vector, turn: Direction) => Road;
 
 interface Ways {
   readonly at: Vector;
   readonly places: ReadonlyMap<string, Vector>;
-  /** The links that begin at this intersection, with their roads. */
+  /** The links that start at this intersection, with their roads. */
   readonly links: readonly { readonly link: Link; readonly road: Road }[];
-  /** Makes a road out of the district. */
+  /** Creates an exit road that leaves the district in the given direction. */
   readonly leave: (towards: Vector) => Road;
 }
 
@@ -33,8 +37,8 @@ export const exitsOf = ({ at, places, links, leave }: Ways): Exits => {
           (found, one) => (found && likeness(found) >= likeness(one) ? found : one),
           undefined,
         );
-    // A link that names the group belongs to it even where streets bend; a link without groups must
-    // fit the direction.
+    // A link that lists the signal group is preferred even if the street bends. A link without
+    // `fromGroups` must match the direction of the turn.
     const named = ways.filter(({ link }) => link.fromGroups?.includes(group));
     const open = ways.filter(({ link }) => link.fromGroups === undefined);
     const way = best(named, 0) ?? best(open, SAME_STREET);
@@ -47,7 +51,7 @@ export const exitsOf = ({ at, places, links, leave }: Ways): Exits => {
   };
 };
 
-/** The direction to which a turn leads for traffic from `from`. */
+/** Returns the exit direction of a turn for traffic that approaches from the given direction. */
 const turned = ({ x, y }: Vector, turn: Direction): Vector => {
   switch (turn) {
     case 's':

@@ -1,6 +1,7 @@
 /**
- * Signal timing strips: what some groups of an intersection showed over a period, or what the plan
- * tells them to show, by the arithmetic that nodes plan with. All times are the journal's.
+ * Computes signal timing strips: the lamp states that a set of signal groups showed over a period,
+ * or the states that the plan prescribes. Planned strips use the same arithmetic as the nodes. All
+ * times are journal times.
  */
 import { changeMs, keptBy } from '../../machines/intersection-model/stage-sequence.ts';
 import { splitsOf } from '../../machines/signal-control/splits.ts';
@@ -19,14 +20,18 @@ export interface Interval extends Span {
 }
 
 /**
- * What the lamps of an intersection showed from an instant on; undefined when nothing was reported.
+ * The lamp states of an intersection from `atMs` onwards. `lamps` is undefined if no state was
+ * reported.
  */
 export interface Change {
   readonly atMs: number;
   readonly lamps: Lamps | undefined;
 }
 
-/** Of several groups, the strip shows the lamp that lets most traffic through. */
+/**
+ * Lamp states from most to least permissive. A strip for several signal groups shows the most
+ * permissive state among them.
+ */
 const BY_RIGHT: readonly Lamp[] = [
   ...(['green', 'greenPermissive', 'amber', 'redAmber', 'flashingAmber'] as const),
   ...(['flashingRed', 'red', 'dark'] as const),
@@ -35,7 +40,9 @@ const BY_RIGHT: readonly Lamp[] = [
 const bestOf = (lamps: readonly (Lamp | undefined)[]): Lamp | undefined =>
   BY_RIGHT.find((lamp) => lamps.includes(lamp));
 
-/** What was shown, from changes in their order. */
+/**
+ * Builds the strip of lamp states that were actually shown, from changes in chronological order.
+ */
 export const shownStrip = (
   changes: readonly Change[],
   groups: readonly string[],
@@ -51,11 +58,14 @@ export const shownStrip = (
 
 export interface Timetable {
   readonly plan: Plan;
-  /** The cluster's time minus the journal's. */
+  /** Cluster time minus journal time. */
   readonly aheadMs: number;
 }
 
-/** What the plan asks for; empty when the intersection is not in the plan. */
+/**
+ * Builds the strip of lamp states that the plan prescribes. Returns an empty strip if the plan does
+ * not include the intersection.
+ */
 export const plannedStrip = (
   intersection: Intersection,
   groups: readonly string[],
@@ -93,7 +103,10 @@ export const plannedStrip = (
   return joined(unrolled);
 };
 
-/** The lit intervals of a group from the beginning of the first stage. At other times it is red. */
+/**
+ * Returns the green and amber intervals of a signal group in one cycle, measured from the start of
+ * the first stage. The group is red at all other times.
+ */
 const cycleOf = (intersection: Intersection, group: Group, plan: Plan): Interval[] => {
   const splits = splitsOf({ intersection, plan, offsetMs: 0, now: null, calls: [], walks: [] });
   const found: Interval[] = [];
@@ -106,7 +119,8 @@ const cycleOf = (intersection: Intersection, group: Group, plan: Plan): Interval
       const offMs = endMs - changeMs(intersection, stage, next);
       found.push({ fromMs: startMs, toMs: offMs, lamp });
       if (keptBy(intersection, { from: stage, to: next }).has(group.id)) {
-        // The group is not interrupted. It yields while either stage makes it yield.
+        // The signal group stays green through the stage change, and is permissive if it is
+        // permissive in either stage.
         const kept = greenOf(next, group.id) === lamp ? lamp : 'greenPermissive';
         found.push({ fromMs: offMs, toMs: endMs, lamp: kept });
       } else {
@@ -125,7 +139,7 @@ const greenOf = (stage: Stage, group: string): Lamp =>
 const lampAt = (intervals: readonly Interval[], atMs: number): Lamp =>
   intervals.find(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)?.lamp ?? 'red';
 
-/** Drops empty intervals and joins equal neighbours. */
+/** Removes empty intervals and merges adjacent intervals that have the same lamp state. */
 const joined = (intervals: readonly Interval[]): Interval[] => {
   const found: Interval[] = [];
   for (const one of intervals) {
@@ -138,7 +152,7 @@ const joined = (intervals: readonly Interval[]): Interval[] => {
   return found;
 };
 
-/** When drivers may go: protected or permissive green. */
+/** Returns the periods of protected or permissive green in a strip. */
 export const greensOf = (strip: readonly Interval[]): Span[] => {
   const greens = strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
   return joined(greens.map((one) => ({ ...one, lamp: 'green' as const }))).map(

@@ -1,7 +1,7 @@
 /**
- * Finds the lanes of an approach and the turns that each allows. Imported movements name their
- * lanes. Elsewhere each group gets a lane of its own, and further lanes of the street go to traffic
- * that drives straight on.
+ * Derives the lanes of an approach and the turns that each lane allows. Imported movements specify
+ * their lanes. Otherwise each signal group gets its own lane, and any additional lanes of the
+ * street are assigned to through traffic.
  */
 import type { Group, Link } from '../../protocol/district/district.ts';
 import { dot, rankOf, type Vector } from './approaches.ts';
@@ -9,7 +9,7 @@ import type { Direction } from './roads.ts';
 
 export interface GroupMovements {
   readonly group: Group;
-  /** Directions from which the group's traffic comes. */
+  /** Directions from which the signal group's traffic approaches. */
   readonly approaches: readonly Vector[];
 }
 
@@ -25,17 +25,17 @@ export interface LaneDraft {
 }
 
 interface Movement extends TurnDraft {
-  /** The lane or edge that the district file names. */
+  /** The origin lane or edge of the movement, as named in the district file. */
   readonly from: string | undefined;
 }
 
-/** Without movements in the file, every turn but a U-turn is allowed. */
+/** The turns allowed if the district file lists no movements: all except U-turns. */
 const ALL_WAYS: readonly Direction[] = ['l', 's', 'r'];
 const DIRECTIONS: Record<string, Direction> = { s: 's', l: 'l', L: 'l', r: 'r', R: 'r', t: 't' };
 
 /**
- * The movements on one approach. Movements of a group with several approaches are divided by their
- * origin.
+ * Returns the movements on one approach. If a signal group has several approaches, its movements
+ * are assigned to them by origin street.
  */
 export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[]): Movement[] =>
   byGroup.flatMap(({ group, approaches }): Movement[] => {
@@ -61,18 +61,18 @@ export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[])
       }));
   });
 
-/** SUMO names a lane by its edge and its number. */
+/** Matches the lane index suffix of a SUMO lane id, which has the form `EDGE_INDEX`. */
 const LANE = /_\d+$/;
 const streetOf = (from: string): string => from.replace(LANE, '');
 
 interface Approach {
   readonly movements: readonly Movement[];
   readonly link: Link | undefined;
-  /** The prefix for lanes that have no name. */
+  /** Name prefix for lanes that the district file does not name. */
   readonly name: string;
 }
 
-/** The lanes of an approach, from the middle of the street to the kerb. */
+/** Builds the lanes of an approach, ordered from the centre line to the kerb. */
 export const lanesOf = ({ movements, link, name }: Approach): LaneDraft[] => {
   const isNamed = movements.every(({ from }) => from !== undefined && LANE.test(from));
   const lanes = isNamed ? namedLanes(movements) : groupLanes(movements, link?.lanes ?? 1, name);
@@ -106,8 +106,8 @@ const groupLanes = (movements: readonly Movement[], count: number, name: string)
 };
 
 /**
- * The lanes of one group: left turns only from the lane nearest to the middle, right turns only
- * from the one at the kerb.
+ * Distributes a signal group's turns over `count` lanes. Only the innermost lane allows left turns,
+ * and only the kerb lane allows right turns.
  */
 const spread = (turns: readonly TurnDraft[], count: number): TurnDraft[][] =>
   Array.from({ length: count }, (_, k) => {

@@ -1,18 +1,18 @@
 /**
- * Measures how long road users wait at red: drivers, cyclists and those who want to cross on foot.
- * It is given what really stands on the street, and not what the sensors tell the nodes, so that
- * runs can be compared however much their nodes know.
+ * Measures how long drivers, cyclists and pedestrians wait at red. The input is the simulator's
+ * ground truth, not the nodes' sensor readings, so runs with different sensors are comparable.
  *
- * - The longest red: for each signal group the longest uninterrupted time without green while
- *   somebody who needs it stood there.
- * - Waiting in line: whoever stood there at red, saw green come and go, and stands at red again.
+ * - Longest red: the longest uninterrupted time for which a signal group was not green while a road
+ *   user was waiting at it.
+ * - Waiting in line (cycle failure): a road user waits at red, does not get through on the next
+ *   green, and waits at red again.
  */
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 
-/** Somebody who comes to a signal next. */
+/** A road user and the next signal group on their route. */
 export interface Approaching {
-  /** The same id in all steps. */
+  /** Id of the road user, which is stable across steps. */
   readonly who: string;
   readonly intersection: string;
   readonly group: string;
@@ -22,7 +22,7 @@ export interface Approaching {
 interface Wait {
   readonly place: string;
   readonly sinceS: number;
-  /** How many greens the group had had when its last red was noticed. */
+  /** Number of greens that the signal group had shown when the road user last waited at its red. */
   readonly greens: number;
   readonly reds: number;
 }
@@ -32,7 +32,7 @@ interface Signal {
   readonly group: string;
   readonly isGreen: boolean;
   readonly greens: number;
-  /** How long somebody has stood there at red. */
+  /** Duration of the current red for which at least one road user has been waiting. */
   readonly waitedS: number;
 }
 
@@ -41,14 +41,20 @@ export class LongestRed {
   #waits: ReadonlyMap<string, Wait> = new Map();
   #nowS = 0;
   longestS = 0;
-  /** The signal group with the longest red. */
+  /** The intersection and signal group at which the longest red occurred. */
   place = '';
-  /** How many waited in line for longer than one red, and the longest of them. */
+  /**
+   * Number of road users who waited through more than one red, with the duration and location of
+   * the longest such wait.
+   */
   inLine = 0;
   longestInLineS = 0;
   inLinePlace = '';
 
-  /** Takes one step: the lamps shown in it, and everybody near a signal after it. */
+  /**
+   * Records one simulation step, given the lamp states during the step and the road users near a
+   * signal after it.
+   */
   observe(
     present: readonly Approaching[],
     lampsOf: (intersection: string) => Lamps,
@@ -74,7 +80,10 @@ export class LongestRed {
     this.#waits = new Map(present.flatMap((one) => this.#waitOf(one, stepS)));
   }
 
-  /** The wait of somebody who has stood at this red, or at an earlier one of the same signal. */
+  /**
+   * Updates the wait of a road user who is stopped at red, or who stopped at an earlier red of the
+   * same signal group.
+   */
   #waitOf({ who, intersection, group, stands }: Approaching, stepS: number): [string, Wait][] {
     const place = `${intersection} ${group}`;
     const { isGreen: isLit, greens } = this.#signals.get(place) as Signal;

@@ -1,6 +1,6 @@
 /**
- * When vehicles of the queue model came onto a loop and left it. Each drives at one speed during a
- * step, so the instants are exact in the model.
+ * Computes when vehicles of the queue model enter and leave a loop detector. A vehicle's speed is
+ * constant within a step, so the times are exact for the model.
  */
 import type { DetectorEdge } from '../../protocol/cabinet/sensor-readings.ts';
 import { type Passing, STEP_MS, type Vehicle } from './vehicle.ts';
@@ -9,25 +9,28 @@ const STEP_S = STEP_MS / 1000;
 
 interface Loop {
   readonly loop: string;
-  /** Where it begins and ends, from the beginning of the road. In metres. */
+  /** Start and end of the loop, measured from the start of the road. */
   readonly fromM: number;
   readonly toM: number;
 }
 
-/** The vehicles of the loop's lane after a step, and those that left it by the stop line. */
+/**
+ * The vehicles in the loop's lane after a step, and the vehicles that crossed the stop line during
+ * that step.
+ */
 interface LaneStep {
   readonly vehicles: readonly Vehicle[];
   readonly passings: readonly Passing[];
-  /** The end of the step. In milliseconds. */
+  /** Time at the end of the step. */
   readonly nowMs: number;
   readonly vehicleM: number;
 }
 
 export class LoopEdges {
-  /** The vehicles on each loop, and when they will have left it, if that is known. */
+  /** The vehicles on each loop, with the time at which each will clear the loop, if known. */
   readonly #present = new Map<string, Map<number, number | undefined>>();
 
-  /** The edges of one step, in order of time. */
+  /** Returns the detector's on and off edges during one step, in chronological order. */
   read({ loop, fromM, toM }: Loop, { vehicles, passings, nowMs, vehicleM }: LaneStep) {
     const present = this.#present.get(loop) ?? new Map<number, number | undefined>();
     this.#present.set(loop, present);

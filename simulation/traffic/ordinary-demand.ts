@@ -1,28 +1,32 @@
 /**
- * Estimates an ordinary demand: as much traffic as the greens of a district serve without growing
- * queues. The greens come from the plan, from imported programs, or from equal stages. So every
- * district shows flowing traffic, though its file does not describe any.
+ * Estimates a baseline demand: the traffic that a district's green times can serve without growing
+ * queues. Green times come from the plan, from imported programs or, failing those, from stages of
+ * equal length. Every district can therefore show flowing traffic, although district files specify
+ * no demand.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { Direction, Lane, Road, Roads } from './roads.ts';
 import { SATURATION_PER_H } from './vehicle.ts';
 
-/** The shares of the turns where several are possible. */
+/** Relative frequency of each turn direction where a vehicle has a choice. */
 export const SHARES: Record<Direction, number> = { s: 0.7, r: 0.15, l: 0.15, t: 0.01 };
-/** The busiest lane gets this part of its capacity. */
+/** Target volume-to-capacity ratio of the busiest lane. */
 const BUSIEST_LOAD = 0.55;
-/** Time lost in each stage to amber, clearance and start-up. In seconds. */
+/** Lost time per stage, due to amber, red clearance and start-up. */
 const LOST_S = 4;
-/** The part of a permissive green that priority traffic leaves. */
+/** Fraction of a permissive green that is usable after yielding to priority traffic. */
 const YIELDING = 0.4;
-/** Rounds in which traffic spreads from road to road; after these hardly any is still inside. */
+/**
+ * Number of iterations for propagating flow from road to road. The flow that remains in the
+ * district afterwards is negligible.
+ */
 const ROUNDS = 60;
 
 export interface OrdinaryDemand {
-  /** Vehicles an hour that enter the district. */
+  /** Number of vehicles per hour that enter the district. */
   readonly perHour: number;
-  /** The part of each entry road, in proportion to its capacity. */
+  /** Each entry road's share of the demand, in proportion to its capacity. */
   readonly shares: readonly number[];
 }
 
@@ -47,7 +51,7 @@ export const ordinaryDemand = (roads: Roads, plan: Plan | undefined): OrdinaryDe
   return { perHour: Math.round(perHour / 10) * 10, shares };
 };
 
-/** The part of a road's traffic on each lane. */
+/** Returns each lane's share of a road's traffic. */
 const spread = ({ choices }: Road): Map<Lane, number> => {
   const total = choices.reduce((sum, { direction }) => sum + SHARES[direction], 0);
   const found = new Map<Lane, number>();
@@ -58,7 +62,10 @@ const spread = ({ choices }: Road): Map<Lane, number> => {
   return found;
 };
 
-/** The flow on each road for one entering vehicle, divided among the entry roads. */
+/**
+ * Computes the flow on each road for a total inflow of 1, divided among the entry roads by
+ * `shares`.
+ */
 const flowsOf = ({ entries }: Roads, shares: readonly number[]): Map<Road, number> => {
   const flows = new Map<Road, number>();
   let moving = new Map(entries.map((road, k) => [road, shares[k] ?? 0]));
@@ -77,7 +84,7 @@ const flowsOf = ({ entries }: Roads, shares: readonly number[]): Map<Road, numbe
   return flows;
 };
 
-/** Vehicles an hour that a lane's green lets through. */
+/** Returns the capacity of a lane in vehicles per hour, given its green time. */
 const capacityOf = (lane: Lane, roads: Roads, plan: Plan | undefined): number => {
   const intersection = roads.intersections.find(({ id }) => id === lane.road.to);
   if (!intersection || lane.turns.length === 0) return 0;
@@ -85,7 +92,10 @@ const capacityOf = (lane: Lane, roads: Roads, plan: Plan | undefined): number =>
   return SATURATION_PER_H * Math.max(...greens);
 };
 
-/** The part of the time in which a group is green. */
+/**
+ * Returns the effective green ratio of a signal group: its usable green time divided by the cycle
+ * length.
+ */
 const greenOf = (group: string, intersection: Intersection, plan: Plan | undefined): number => {
   const { stages, programs } = intersection;
   const own = plan?.intersections.find(({ id }) => id === intersection.id)?.splits;

@@ -1,4 +1,4 @@
-/** Adds up how long people stand at crossings with lights. */
+/** Accumulates the waiting time of pedestrians at signalised crossings. */
 
 /** A pedestrian who is waiting at a signalised crossing. */
 export interface WaitingPerson {
@@ -8,14 +8,14 @@ export interface WaitingPerson {
 }
 
 export class PeopleWaits {
-  /** How long each of those who stand now has stood at this crossing. */
+  /** The time that each waiting pedestrian has spent at their current crossing. */
   #standing: ReadonlyMap<string, number> = new Map();
-  /** All people together. In seconds. */
+  /** Total waiting time of all pedestrians. */
   totalS = 0;
-  /** The longest that anybody stood at one crossing. */
+  /** Longest wait of a single pedestrian at one crossing. */
   longestS = 0;
 
-  /** Takes one step: who stands after it. */
+  /** Records one simulation step, given the pedestrians who are waiting after it. */
   observe(people: readonly WaitingPerson[], stepS: number): void {
     const before = this.#standing;
     this.#standing = new Map(

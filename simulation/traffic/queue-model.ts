@@ -1,22 +1,23 @@
 /**
  * Simulates traffic on the roads of any district without SUMO. Vehicles drive at the speed of their
- * road, obey the lamps that are really shown, leave stop lines at the saturation flow, and stop
- * where there is no room ahead (spill-back). The model is a pure function of seed, demand and
- * lamps; a step is one second.
+ * road, obey the lamps that are actually shown, discharge from stop lines at the saturation flow,
+ * and stop if there is no space ahead (spillback). The model is a pure function of the seed, the
+ * demand and the lamp states. One step is one second.
  *
- * Each vehicle follows Newell's simplified car-following theory (2002): it is where the vehicle
- * ahead was a moment ago, less a length. Free travel times, queues with a place for each vehicle,
- * spill-back and the speed at which a queue dissolves all follow from that one rule; stop lines add
- * the saturation flow. Lamps are read at the beginning of a step, and no vehicle passes later than
- * a green that ended then would have turned red.
+ * Vehicles follow Newell's simplified car-following theory (2002): a vehicle advances at most to
+ * the previous position of the vehicle ahead, minus the jam spacing. Free-flow travel times,
+ * horizontal queues, spillback and the speed at which a queue dissolves all follow from this rule;
+ * stop lines add the saturation flow. Lamp states are sampled at the start of each step. No vehicle
+ * crosses later than the time at which a green ending at that point would have turned red.
  *
- * It illustrates traffic and does not study it. Vehicles have one length and no acceleration, do
- * not overtake or change lanes between stop lines, and cross an intersection at the speed of the
- * next road. Turn pockets are as long as their road, and pedestrians walk whenever they may. Use
- * SUMO for figures that count.
+ * The model is meant for illustration, not for traffic studies. All vehicles have the same length,
+ * change speed instantly, do not overtake or change lanes between stop lines, and cross an
+ * intersection at the speed of the next road. Turn pockets are as long as their road, and
+ * pedestrians are assumed to be present during every walk interval. Use SUMO for quantitative
+ * results.
  *
- * Rejected: vertical queues, which have no place on a map and cannot spill back; a car-following
- * model with acceleration, which would be a worse SUMO.
+ * Rejected alternatives: vertical queues, which cannot be drawn on a map and cannot spill back; and
+ * a car-following model with acceleration, which would be an inferior copy of SUMO.
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -34,13 +35,15 @@ export interface QueueModelOptions {
   readonly links: readonly Link[];
   readonly plans: readonly Plan[];
   readonly chance: Chance;
-  /** When the model begins. In milliseconds. */
+  /** Start time of the simulation. */
   readonly startMs: number;
-  /** Vehicles an hour that enter the district; ordinary demand by default. */
+  /**
+   * Number of vehicles per hour that enter the district. Defaults to the estimated baseline demand.
+   */
   readonly perHour?: number | undefined;
 }
 
-/** A lane, and the turn at its end. */
+/** A lane, and the turn that a vehicle will take at its end. */
 interface Way {
   readonly lane: Lane;
   readonly turn: Vehicle['turn'];
@@ -54,8 +57,8 @@ export class QueueModel {
   readonly #entrances = new Entrances();
   readonly #delays = new Delays();
   /**
-   * The turn that each waiting vehicle wants on the next road. It is drawn once, however long the
-   * vehicle waits for room.
+   * The turn that each waiting vehicle will take on its next road. The turn is sampled only once,
+   * however long the vehicle waits for space.
    */
   readonly #wishes = new Map<Vehicle, Choice | undefined>();
   #nowMs: number;
@@ -82,7 +85,7 @@ export class QueueModel {
     this.demand(perHour ?? this.#drivers.ordinaryPerHour);
   }
 
-  /** The end of the last step. */
+  /** Simulation time at the end of the last step. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -95,19 +98,19 @@ export class QueueModel {
     return this.#drivers.ordinaryPerHour;
   }
 
-  /** Sets the demand from now on, in vehicles an hour. */
+  /** Sets the demand from the current time onwards, in vehicles per hour. */
   demand(perHour: number): void {
     this.#drivers.demand(perHour, this.#nowMs);
   }
 
-  /** Sets the lamps that an intersection shows from an instant on. */
+  /** Sets the lamp states of an intersection from `atMs` onwards. */
   show(intersection: string, lamps: Lamps, atMs: number): void {
     this.#stopLines.get(intersection)?.show(lamps, atMs);
   }
 
   queueOf = (lane: Lane): Queue => this.#queues[lane.index] as Queue;
 
-  /** All vehicles on the roads. */
+  /** Yields all vehicles on the roads. */
   *vehicles(): Generator<Vehicle> {
     for (const { vehicles } of this.#queues) yield* vehicles;
   }
@@ -123,7 +126,7 @@ export class QueueModel {
     };
   }
 
-  /** Runs one second; returns the vehicles that passed a stop line in it. */
+  /** Simulates one second and returns the stop line crossings in that second. */
   step(): readonly Passing[] {
     this.#steps += 1;
     const passings = this.#pass();
@@ -140,8 +143,8 @@ export class QueueModel {
   }
 
   /**
-   * Lets the first vehicle of each lane pass if lamps and room allow it. Each step begins with
-   * another lane, so that no lane always comes first where two lead into one.
+   * Lets the first vehicle of each lane cross its stop line if the signal and the space ahead allow
+   * it. Each step starts with a different lane, so that no lane always wins where two lanes merge.
    */
   #pass(): Passing[] {
     const passings: Passing[] = [];
@@ -172,7 +175,10 @@ export class QueueModel {
     return passings;
   }
 
-  /** The lane on which a vehicle can continue, with its next turn; undefined without room. */
+  /**
+   * Chooses the vehicle's lane on the next road, with the turn at its end. Returns undefined if no
+   * lane has space.
+   */
   #room(vehicle: Vehicle, road: Road): Way | undefined {
     if (!this.#wishes.has(vehicle)) this.#wishes.set(vehicle, this.#drivers.choice(road));
     return this.#emptiest(road, this.#wishes.get(vehicle), (lane) => this.#endBeforeM(lane));
@@ -192,13 +198,16 @@ export class QueueModel {
     return best;
   }
 
-  /** The position of the last vehicle on a lane. */
+  /** Returns the position of the last vehicle in a lane. */
   #endM(lane: Lane): number {
     const { vehicles, passedM = Number.POSITIVE_INFINITY } = this.queueOf(lane);
     return vehicles.at(-1)?.m ?? passedM;
   }
 
-  /** The same at the beginning of this step: vehicles that entered since were not there yet. */
+  /**
+   * Returns the position of the last vehicle in a lane, or 0 if that vehicle entered the lane
+   * during the current step.
+   */
   #endBeforeM(lane: Lane): number {
     return this.queueOf(lane).vehicles.at(-1)?.step === this.#steps ? 0 : this.#endM(lane);
   }
@@ -222,8 +231,8 @@ export class QueueModel {
   }
 
   /**
-   * Moves the vehicles of a lane, the first one first, each by the previous position of the one
-   * ahead.
+   * Moves the vehicles of a lane from front to back. Each vehicle is limited by the previous
+   * position of the vehicle ahead.
    */
   #move({ lane, vehicles, passedM }: Queue): void {
     const { lengthM, speedMps } = lane.road;

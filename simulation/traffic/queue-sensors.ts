@@ -1,6 +1,7 @@
 /**
- * Gives the readings that loops, cameras or vehicles would send for the traffic of the queue model.
- * They have the same form as those from SUMO, so that nodes cannot tell them apart.
+ * Generates the readings that loop detectors, cameras or connected vehicles would report for the
+ * traffic in the queue model. The readings have the same format as those from SUMO, so nodes handle
+ * both in the same way.
  */
 import {
   type DetectorEdge,
@@ -15,18 +16,21 @@ import type { QueueModel } from './queue-model.ts';
 import type { Lane } from './roads.ts';
 import { type Passing, STANDING_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
 
-/** The loop lies under the first waiting vehicle. In metres. */
+/**
+ * Distance of the stop line loop from the stop line, chosen so that the first queued vehicle
+ * occupies it.
+ */
 const STOP_LINE_M = 2;
-/** The travel time from the advance loop to the stop line, as in SUMO. In seconds. */
+/** Free-flow travel time from the advance loop to the stop line, as in the SUMO integration. */
 const ADVANCE_S = 5;
-/** The length of a car. In metres. */
+/** Length of a vehicle. */
 const CAR_M = 4.5;
 const STEP_S = STEP_MS / 1000;
 
 export class QueueSensors {
   readonly #model: QueueModel;
   readonly #sensing: Sensing;
-  /** When a vehicle last left each loop. In milliseconds of the model. */
+  /** The simulation time at which a vehicle last left each loop. */
   readonly #leftMs = new Map<string, number>();
   readonly #startMs: number;
   readonly #edges = new LoopEdges();
@@ -37,7 +41,7 @@ export class QueueSensors {
     this.#startMs = model.nowMs;
   }
 
-  /** The readings of each intersection for the step that has just ended. */
+  /** Returns the sensor readings of each intersection for the step that has just ended. */
   read(passings: readonly Passing[]): Map<string, Read> {
     const { approaching } = this.#model.roads;
     const read = ([id, lanes]: [string, readonly Lane[]]): [string, Read] => {
@@ -146,7 +150,7 @@ interface LoopSite extends Pick<LoopReading, 'place' | 'distanceM' | 'passed'> {
 
 const nameOf = (place: LoopReading['place'], lane: Lane): string => `${place}~${lane.name}`;
 
-/** How far before the stop line the upstream loop lies. */
+/** Returns the distance from the advance loop to the stop line. */
 const advanceMOf = ({ road: { lengthM, speedMps } }: Lane): number =>
   Math.min(ADVANCE_S * speedMps, lengthM / 2);
 

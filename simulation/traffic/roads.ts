@@ -1,7 +1,7 @@
 /**
  * Builds the road network of the queue model from a district file: lanes that end at stop lines,
- * and the turns that each allows. Where the file describes no streets, they are plain ones on which
- * traffic keeps right and most of it drives straight on.
+ * and the turns that each lane allows. Streets that the file does not describe default to
+ * right-hand traffic in which most vehicles go straight.
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
@@ -16,36 +16,37 @@ import {
 import { type Exits, exitsOf } from './exits.ts';
 import { type GroupMovements, type LaneDraft, lanesOf, movementsOn } from './lane-geometry.ts';
 
-/** `s` straight on, `l` left, `r` right, `t` U-turn. */
+/** A turn direction: `s` (straight), `l` (left), `r` (right) or `t` (U-turn). */
 export type Direction = 's' | 'l' | 'r' | 't';
 
-/** One turn from a lane. */
+/** A turning movement from a lane to another road. */
 export interface Turn {
   readonly group: string;
   readonly direction: Direction;
   readonly lane: Lane;
   readonly to: Road;
   /**
-   * The file lists no movements, so it is unknown whether the lamps keep this turn apart from
-   * oncoming traffic.
+   * True if the district file lists no movements for the signal group, so it is unknown whether the
+   * turn is protected from oncoming traffic.
    */
   readonly isGuessed: boolean;
 }
 
 export interface Lane {
   readonly road: Road;
-  /** The lane's number in the whole district. */
+  /** The lane's index among all lanes of the district. */
   readonly index: number;
   readonly name: string;
   /**
-   * The direction from which its traffic comes; meaningless where the lane ends at no intersection.
+   * The direction from which the lane's traffic approaches. Meaningless if the lane does not end at
+   * an intersection.
    */
   readonly towards: Vector;
-  /** Empty where the road leads out of the district. */
+  /** The turns that the lane allows. Empty if the road leaves the district. */
   readonly turns: readonly Turn[];
 }
 
-/** A turn that a vehicle may want at the end of a road, with the lanes that allow it. */
+/** A turn that a vehicle can choose at the end of a road, with the lanes that allow it. */
 export interface Choice {
   readonly direction: Direction;
   readonly turns: readonly Turn[];
@@ -53,15 +54,18 @@ export interface Choice {
 
 export interface Road {
   readonly id: string;
-  /** The intersection where it begins; undefined where it leads into the district. */
+  /** The intersection at which the road starts. Undefined for a road that enters the district. */
   readonly from?: string;
-  /** The intersection where it ends; undefined where it leads out of the district. */
+  /** The intersection at which the road ends. Undefined for a road that leaves the district. */
   readonly to?: string;
-  /** The direction of the road from its only intersection; for roads at the edge alone. */
+  /**
+   * The direction of a boundary road from its only intersection. Undefined for roads between two
+   * intersections.
+   */
   readonly towards?: Vector;
   readonly lengthM: number;
   readonly speedMps: number;
-  /** From the middle of the street to the kerb. */
+  /** The road's lanes, ordered from the centre line to the kerb. */
   readonly lanes: readonly Lane[];
   readonly choices: readonly Choice[];
 }
@@ -81,10 +85,7 @@ export interface Streets {
   readonly links: readonly Link[];
 }
 
-/**
- * Length and speed of roads that the file does not describe. In metres, and in metres a second (50
- * km/h).
- */
+/** Length and speed (50 km/h) of the boundary roads, which the district file does not describe. */
 export const EDGE_M = 100;
 const SPEED_MPS = 13.9;
 
@@ -180,8 +181,8 @@ const addLane = (road: Draft, draft: LaneDraft, lanes: Lane[], { towards, exits 
 const NOWHERE: Vector = { x: 0, y: 0 };
 
 /**
- * Adds lanes without turns: they lead out of the district, or to an intersection without signals
- * for them.
+ * Adds lanes without turns to a road that leaves the district, or that ends at an intersection with
+ * no signal group for it.
  */
 const plainLanes = (road: Draft, count: number, lanes: Lane[]): void => {
   for (let k = 0; k < count; k += 1) {

@@ -1,11 +1,14 @@
-/** The position of a vehicle in a simulation, used for the statistics and diagrams of a run. */
+/**
+ * Defines the vehicle position record from which the statistics and diagrams of a simulation run
+ * are computed.
+ */
 
-/** A vehicle and the signal group that it comes to next. */
+/** A vehicle's position and speed, with the next signal group on its route. */
 export interface Sighting {
   readonly vehicle: string;
   readonly intersection: string;
   readonly group: string;
-  /** The distance to the stop line. In metres. */
+  /** Distance from the vehicle to the stop line. */
   readonly distanceM: number;
   readonly speedMps: number;
 }

@@ -1,7 +1,8 @@
 /**
- * Decides when the first vehicle of a lane may pass its stop line, by the lamps that are shown. No
- * vehicle passes a red. A vehicle with a permissive green waits for a gap, and leaves during amber
- * at the latest. Where lamps flash or are dark, vehicles pass one after the other.
+ * Decides when the first vehicle of a lane may cross its stop line, based on the lamp states. No
+ * vehicle runs a red light. A vehicle with a permissive green waits for a gap, and clears the
+ * intersection during amber at the latest. At flashing or dark signals, vehicles cross one at a
+ * time.
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -22,19 +23,19 @@ interface Signal {
   readonly group: Group;
   lamp: Lamp;
   sinceMs: number;
-  /** Whether its last green was permissive. */
+  /** True if the signal group's most recent green was permissive. */
   isYielding: boolean;
 }
 
 /** The traffic that has priority over a turn. */
 interface Priority {
-  /** During a permissive green, or where the movements are unknown. */
+  /** Turns to yield to during a permissive green, or if the district file lists no movements. */
   readonly before: readonly Turn[];
-  /** While the lamp flashes or is dark. */
+  /** Turns to yield to while the signal is flashing or dark. */
   readonly conflicting: readonly Turn[];
   /**
-   * Pedestrian groups that the turn crosses; vehicles pass at half the flow while people may be
-   * walking.
+   * Pedestrian signal groups that the turn crosses. Vehicles discharge at half the saturation flow
+   * while pedestrians may be crossing.
    */
   readonly walks: readonly string[];
 }
@@ -43,7 +44,10 @@ export class StopLine {
   readonly #signals: ReadonlyMap<string, Signal>;
   readonly #priorities: ReadonlyMap<Turn, Priority>;
   readonly #queueOf: (lane: Lane) => Queue;
-  /** When the next vehicle may pass where no direction has priority. */
+  /**
+   * Earliest time at which the next vehicle may cross while the intersection operates as an all-way
+   * stop.
+   */
   #allWayMs = Number.NEGATIVE_INFINITY;
 
   constructor(intersection: Intersection, lanes: readonly Lane[], queueOf: (lane: Lane) => Queue) {
@@ -58,7 +62,7 @@ export class StopLine {
     this.#queueOf = queueOf;
   }
 
-  /** Sets the lamps from an instant on. */
+  /** Sets the lamp states from `atMs` onwards. */
   show(lamps: Lamps, atMs: number): void {
     for (const [id, lamp] of Object.entries(lamps)) {
       const signal = this.#signals.get(id);
@@ -66,13 +70,16 @@ export class StopLine {
       if (lamp === 'green' || lamp === 'greenPermissive') {
         signal.isYielding = lamp === 'greenPermissive';
       }
-      // A change between two kinds of green is no new start.
+      // A change between protected and permissive green does not restart the green interval.
       if (!(isGo(lamp) && isGo(signal.lamp))) signal.sinceMs = atMs;
       signal.lamp = lamp;
     }
   }
 
-  /** When the first vehicle passes in the step that begins at `nowMs`; undefined if it does not. */
+  /**
+   * Returns the time at which the lane's first vehicle crosses during the step that starts at
+   * `nowMs`, or undefined if it cannot cross in that step.
+   */
   passes(queue: Queue, nowMs: number): number | undefined {
     const [first] = queue.vehicles;
     const { turn } = first ?? {};
@@ -92,13 +99,16 @@ export class StopLine {
     return passesMs < this.#endMs(signal, nowMs) ? passesMs : undefined;
   }
 
-  /** To be called when a vehicle has passed. */
+  /** Records that a vehicle has crossed the stop line. */
   passed(turn: Turn, atMs: number): void {
     const lamp = this.#signals.get(turn.group)?.lamp;
     if (lamp && isFlashing(lamp)) this.#allWayMs = atMs + ALL_WAY_MS;
   }
 
-  /** The earliest instant that lamps and priority allow; undefined when the vehicle must wait. */
+  /**
+   * Returns the earliest crossing time that the signal and the priority rules allow, or undefined
+   * if the vehicle must wait.
+   */
   #startMs({ signal, turn, priority, stands, nowMs }: CrossingAttempt): number | undefined {
     const { lamp, sinceMs, isYielding } = signal;
     switch (lamp) {
@@ -111,7 +121,7 @@ export class StopLine {
         return yields ? Math.max(free, this.#lastMs(priority.before)) : free;
       }
       case 'amber':
-        // A vehicle that waited inside for a gap leaves now.
+        // On amber, only a vehicle that was waiting in the intersection for a gap may still cross.
         if (!stands || !(isYielding || (turn.isGuessed && priority.before.length > 0))) {
           return undefined;
         }
@@ -131,7 +141,10 @@ export class StopLine {
     }
   }
 
-  /** The latest instant in this step. A green may end at once, but its amber is always complete. */
+  /**
+   * Returns the latest permitted crossing time in this step. A green may end at any time, but is
+   * always followed by a full amber.
+   */
   #endMs({ lamp, sinceMs, group }: Signal, nowMs: number): number {
     const stepMs = nowMs + STEP_MS;
     const amberMs = group.amberS * 1000;
@@ -143,12 +156,15 @@ export class StopLine {
     return this.#signals.get(group)?.lamp;
   }
 
-  /** Whether a vehicle with priority is approaching. */
+  /** True if a vehicle is approaching on green for any of the given priority turns. */
   #isTaken(turns: readonly Turn[]): boolean {
     return turns.some((turn) => isGo(this.#lampOf(turn)) && this.#comes(turn));
   }
 
-  /** When the last vehicle with priority passed, which may be later in this step. */
+  /**
+   * Returns the time at which the last priority vehicle crossed, which may be later in the current
+   * step.
+   */
   #lastMs(turns: readonly Turn[]): number {
     return Math.max(
       Number.NEGATIVE_INFINITY,
@@ -156,7 +172,9 @@ export class StopLine {
     );
   }
 
-  /** Whether a vehicle that makes this turn is about to pass. */
+  /**
+   * True if a vehicle that makes the given turn will reach the stop line within the critical gap.
+   */
   #comes(turn: Turn): boolean {
     const { vehicles, isBlocked } = this.#queueOf(turn.lane);
     if (isBlocked) return false;
@@ -179,7 +197,10 @@ interface CrossingAttempt {
   readonly nowMs: number;
 }
 
-/** A vehicle that waits for a gap holds up all behind it. */
+/**
+ * True if the vehicle is waiting at the stop line for a gap to turn, which blocks the vehicles
+ * behind it.
+ */
 const waits = ({ m, speedMps, turn }: Vehicle, lengthM: number): boolean =>
   speedMps === 0 && m >= lengthM && (turn?.direction === 'l' || turn?.direction === 't');
 
@@ -188,7 +209,7 @@ const isGo = (lamp: Lamp | undefined): boolean => lamp === 'green' || lamp === '
 const isFlashing = (lamp: Lamp): boolean =>
   lamp === 'flashingAmber' || lamp === 'flashingRed' || lamp === 'dark';
 
-/** Whether pedestrians may be on the road. */
+/** True if pedestrians may be on the crossing in the given lamp state. */
 const isTaken = (lamp: Lamp | undefined): boolean => isGo(lamp) || lamp === 'amber';
 
 const prioritiesOf = (
@@ -217,7 +238,10 @@ const prioritiesOf = (
   );
 };
 
-/** Where movements are unknown, left turns yield to oncoming traffic. */
+/**
+ * True if `turn` must yield to `other` as oncoming traffic. Applies to left turns and U-turns if
+ * the district file lists no movements.
+ */
 const isOncoming = (turn: Turn, other: Turn): boolean => {
   if (!turn.isGuessed || turn.direction === 's' || turn.direction === 'r') return false;
   if (other.direction === 'l' || other.direction === 't') return false;

@@ -1,59 +1,65 @@
 /**
- * The vehicles of the queue model, and the measured constants of driving with their sources.
+ * Vehicle types of the queue model, and empirical traffic flow constants with their sources.
  *
- * They are not shared with `machines/intersection-model/lane-groups.ts`, though some are equal:
- * those are what the controllers assume about traffic. A change of that assumption must not change
- * the traffic that the controllers are measured by.
+ * The constants are deliberately not shared with `machines/intersection-model/lane-groups.ts`,
+ * although some values are equal. That module holds the controllers' assumptions about traffic, and
+ * changing an assumption must not change the traffic against which the controllers are evaluated.
  */
 import type { Lane, Turn } from './roads.ts';
 
-/** The step of the model. In milliseconds. */
+/** Duration of one simulation step. */
 export const STEP_MS = 1000;
-/** The distance from front to front in a queue. In metres. */
+/** Jam spacing: the front-to-front distance between vehicles in a queue. */
 export const JAM_M = 7.5;
 /** Saturation flow of one lane (Highway Capacity Manual, ch. 19, rounded). */
 export const SATURATION_PER_H = 1800;
 export const HEADWAY_MS = 3_600_000 / SATURATION_PER_H;
-/** Start-up lost time of a queue (ibid.). In milliseconds. */
+/** Start-up lost time of a queue (Highway Capacity Manual, ch. 19). */
 export const LOST_MS = 2000;
-/** Critical gap of a permissive left turn (ibid.). In seconds. */
+/** Critical gap for a permissive left turn (Highway Capacity Manual, ch. 19). */
 export const GAP_S = 4.5;
-/** The headway where no direction has priority. In milliseconds. */
+/** Headway between vehicles at an all-way stop. */
 export const ALL_WAY_MS = 2500;
-/** A slower vehicle counts as standing, as for every sensor of the model. In metres a second. */
+/** Speed below which a vehicle counts as stopped. All simulated sensors use this threshold. */
 export const STANDING_MPS = 1.39;
 
 export interface Vehicle {
   readonly id: number;
   lane: Lane;
-  /** The turn at the end of the road; undefined on a road out of the district. */
+  /**
+   * The turn that the vehicle will take at the end of its road. Undefined on a road that leaves the
+   * district.
+   */
   turn: Turn | undefined;
-  /** The position of its front, from the beginning of the road. In metres. */
+  /** Position of the vehicle's front, in metres from the start of the road. */
   m: number;
-  /** In the last step. In metres a second. */
+  /** The vehicle's speed during the last step. */
   speedMps: number;
-  /** The delay so far, with the wait for room to enter. In seconds. */
+  /** The vehicle's accumulated delay, including the time it waited to enter the district. */
   delayS: number;
-  /** The last step in which it moved or entered. */
+  /** Number of the last step in which the vehicle moved or entered a lane. */
   step: number;
 }
 
-/** A vehicle that passed a stop line. */
+/** A vehicle's crossing of a stop line. */
 export interface Passing {
   readonly vehicle: Vehicle;
   readonly turn: Turn;
-  /** The exact instant. In milliseconds. */
+  /** Exact time at which the vehicle crossed the stop line. */
   readonly atMs: number;
 }
 
-/** A lane and its vehicles, the first one first. */
+/** A lane and its vehicles, ordered from front to back. */
 export interface Queue {
   readonly lane: Lane;
   readonly vehicles: Vehicle[];
-  /** When the last vehicle passed the stop line. */
+  /** Time at which the most recent vehicle crossed the lane's stop line. */
   passedMs: number;
-  /** The position, before this step, of the vehicle that passed in it. */
+  /**
+   * Position at the start of this step of the vehicle that crossed the stop line in it. Undefined
+   * if no vehicle crossed.
+   */
   passedM: number | undefined;
-  /** Whether the first vehicle waits because there is no room ahead. */
+  /** True if the first vehicle is waiting because the road ahead has no space. */
   isBlocked: boolean;
 }

@@ -1,4 +1,4 @@
-/** All machines of a node, each with the event domain that its tests are generated from. */
+/** Lists all machines of a node, each with the event domain from which its tests are generated. */
 import type { AnyStateMachine } from 'xstate';
 import { nodeMachine } from '../../../machines/node.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';

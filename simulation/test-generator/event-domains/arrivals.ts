@@ -1,6 +1,6 @@
 /**
- * Event domain of the traffic estimate: sensors that report and fall silent, and changes of the
- * leader.
+ * Event domain of the traffic estimator (`arrivals`): sensor readings, sensor timeouts and leader
+ * changes.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { hear, soleIntersection, stall } from './shared-values.ts';
@@ -41,6 +41,7 @@ export const arrivals: EventDomain = {
       [{ ...vehicle, place: 'inside' }],
     ],
   },
-  // After a minute it has flows to report: to itself if this node leads, otherwise to the leader.
+  // After one minute the machine reports traffic flows: locally if this node is the leader,
+  // otherwise to the leader.
   openings: ['b', 'a'].map((leader) => [elected(leader), read, stall(MINUTE_MS), read]),
 };

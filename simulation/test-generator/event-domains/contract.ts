@@ -1,4 +1,7 @@
-/** Event domain of a change of the contract: each of its steps, begun by this node or by others. */
+/**
+ * Event domain of cluster configuration changes (`contract`): every step of a change, initiated by
+ * this node or by a peer.
+ */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committed, member, restored, self, timing } from './shared-values.ts';

@@ -1,6 +1,6 @@
 /**
- * Event domain of the planner: districts with and without something to coordinate, and different
- * times of day.
+ * Event domain of the coordination planner: districts with and without intersections to coordinate,
+ * at different times of day.
  */
 import { releasedPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -53,7 +53,7 @@ export const coordination: EventDomain = {
       : []),
     restored({ members: [member('b', soleIntersection)] }),
   ],
-  // A leader whose plan was adopted and has been in force for its minimum time.
+  // Reaches a leader whose plan has been adopted and has been active for its minimum duration.
   openings: [
     [
       hear(committed(admit('b', soleIntersection), 1, 1)),

@@ -1,4 +1,7 @@
-/** Event domain of the calls from a cabinet at a shared intersection. */
+/**
+ * Event domain of the `demand` machine: calls and preemption inputs from a cabinet at a shared
+ * intersection.
+ */
 import type { EventDomain } from '../event-domain.ts';
 import {
   committed,
@@ -17,7 +20,7 @@ const input = (kind: string, group: string, active: boolean) => ({
   active,
 });
 
-/** A pedestrian may call for group p. */
+/** A shared intersection at which pedestrians can call signal group `p`. */
 const walked = {
   ...sharedIntersection,
   groups: sharedIntersection.groups.map((group) =>
@@ -30,7 +33,11 @@ const refused = hear({ type: 'lamps.refused', reason: 'a reason' });
 export const demand: EventDomain = {
   starts: {
     'a node': { id: 'b', timing: self.timing, intersection: walked },
-    'a node that serves alone': { id: 'b', timing: self.timing, intersection: soleIntersection },
+    'a node with an unshared intersection': {
+      id: 'b',
+      timing: self.timing,
+      intersection: soleIntersection,
+    },
   },
   leaves: ['replica.committed', 'lamps.input', 'lamps.shown'],
   values: { 'election.elected leader': ['b', 'a'], 'replica.answered ticket': [1, 2, 0] },

@@ -1,4 +1,4 @@
-/** Event domain of the election: terms around the node's own term, and logs around its own log. */
+/** Event domain of leader election: terms and log positions equal or adjacent to the node's own. */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import { hear, messageFrom, self, voters, wait } from './shared-values.ts';
@@ -30,14 +30,17 @@ const beat = (from: string, leader?: string, of = 2): MachineEvent =>
     commit: 0,
     ...(leader !== undefined && { leader }),
   });
-/** The node is a candidate in term 3. */
+/** Grants the node a pre-vote and a vote in term 3, in which it is a candidate. */
 const stands: readonly Move[] = [
   hear(messageFrom('a', { ...leans, term: 3 })),
   written,
   hear(messageFrom('a', { ...votes, term: 3 })),
 ];
 const led: readonly Move[] = [configured, wait, lean, written, vote];
-/** Configures voters in which node b has another store, or b's store belongs to another node. */
+/**
+ * Configures a voter set in which node `b` has a different store id, or its store id belongs to
+ * another node.
+ */
 const renamed = (node: string, store: string) =>
   hear({
     type: 'replica.configured',
@@ -101,7 +104,7 @@ export const election: EventDomain = {
           lastIndex: index,
         }),
       ),
-      // From node c, with the store of node a.
+      // Responses from node `c` that carry the store id of node `a`.
       messageFrom('c', { ...leans, term: term(context) + 1 }),
       messageFrom('c', { ...votes, term: term(context) }),
       ...[term(context) - 1, term(context) + 1].map((of) =>

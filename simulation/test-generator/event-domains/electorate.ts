@@ -1,6 +1,6 @@
 /**
- * Event domain of voter reconfiguration: members that join and leave, and changes of the voters
- * that take effect.
+ * Event domain of voter reconfiguration: members that join and leave, and voter changes that take
+ * effect.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { admit, committed, member, restored, self, state, voters } from './shared-values.ts';

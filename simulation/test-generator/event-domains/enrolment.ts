@@ -1,6 +1,6 @@
 /**
- * Event domain of the admission of a member: a log that has this node as it is, as it was, or not
- * at all.
+ * Event domain of member admission (`enrolment`): replicated states in which this node's member
+ * record is current, outdated or missing.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { admit, committed, member, restored, self, soleIntersection } from './shared-values.ts';

@@ -1,6 +1,6 @@
 /**
- * Event domain of the cluster bootstrap: ballots above and below the node's own, from nodes that it
- * knows and others.
+ * Event domain of the cluster bootstrap (`genesis`): ballots above and below the node's own, from
+ * known and unknown peers.
  */
 import { type Context, type EventDomain, voter } from '../event-domain.ts';
 import { hear, messageFrom, self, timing, wait } from './shared-values.ts';
@@ -44,7 +44,10 @@ const met = hear({
   port: 6000,
 });
 const written = (ticket: number) => hear({ type: 'storage.written', owner: 'genesis', ticket });
-/** The node's own ballot is stored, and the other nodes are asked for promises. */
+/**
+ * Reaches the state in which the node has persisted its own ballot and requested promises from its
+ * peers.
+ */
 const prepared = [settled, met, wait, wait, written(1)];
 const said = { district: 'd', store: 'sa', ballot: own };
 const promise = hear(messageFrom('a', { type: 'genesis.promise', ...said }));
@@ -64,7 +67,7 @@ export const genesis: EventDomain = {
   starts: {
     'a node': node,
     'an observer': { ...node, isObserver: true },
-    'a node with a group': { ...node, stored: { group: 'g', voters } },
+    'a node with a stored cluster': { ...node, stored: { group: 'g', voters } },
   },
   values: {
     ballot: ballots,

@@ -1,6 +1,6 @@
 /**
- * Event domain of the right-of-way holder: a log with and without rights of way, and lamps that
- * follow.
+ * Event domain of the right-of-way holder: logs with and without right-of-way grants, and the lamp
+ * driver's responses.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -39,8 +39,8 @@ const synced = { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, is
 export const holder: EventDomain = {
   starts: {
     'a node': { ...node, settled: 'g' },
-    'a node that is new here': node,
-    'a node that serves alone': { ...node, intersection: soleIntersection },
+    'a node that is new to the cluster': node,
+    'a node with an unshared intersection': { ...node, intersection: soleIntersection },
   },
   leaves: ['replica.committed', 'replica.restored'],
   values: {
@@ -80,7 +80,7 @@ export const holder: EventDomain = {
       hear(committed(granted('p', 2_000, 20_000), 7)),
       hear(committed(called('q'), 8)),
     ],
-    // All cabinets flash amber.
+    // Reaches the state in which all cabinets flash amber.
     [
       ...committedUp,
       ...[flash, left('a'), left('b'), rested(2_000, 30_000)].map((command, k) =>

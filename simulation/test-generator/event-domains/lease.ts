@@ -1,4 +1,4 @@
-/** Event domain of reads under a lease. */
+/** Event domain of lease-based reads. */
 import type { EventDomain } from '../event-domain.ts';
 import {
   committed,
@@ -11,7 +11,10 @@ import {
   wait,
 } from './shared-values.ts';
 
-/** A leader that has committed an entry of its own term, after every earlier lease has expired. */
+/**
+ * Reaches a leader that has committed an entry in its own term and has waited for all earlier
+ * leases to expire.
+ */
 const office = [
   hear({ type: 'replica.configured', voters, index: 0 }),
   hear({ type: 'election.elected', leader: 'b', term: 1 }),

@@ -1,6 +1,6 @@
 /**
- * Event domain of membership: other nodes, a second node with the same id, and later incarnations
- * of this node.
+ * Event domain of membership: peers, a duplicate node with the same id, and newer incarnations of
+ * this node.
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
@@ -37,9 +37,9 @@ const announced = (from: string, rest: object = {}) =>
     ...rest,
   });
 const opened = hear({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
-/** A member that has settled in its cluster. */
+/** Reaches the state in which the node is a settled member of its cluster. */
 const settled = [opened, wait, wait, hear({ type: 'genesis.formed', group: 'g' }), wait];
-/** Another node reports this incarnation as failed. The node answers after a while. */
+/** A peer declares this incarnation dead. The node responds after a delay. */
 const declaredFailed = hear(
   messageFrom('a', {
     type: 'detector.obituary',
@@ -48,7 +48,7 @@ const declaredFailed = hear(
     reason: 'a reason',
   }),
 );
-/** The other node with this id has been here for an hour. */
+/** A challenge from another node that has the same id and has been running for an hour. */
 const challengedBySenior = messageFrom('b', {
   type: 'membership.challenge',
   district: 'd',
@@ -62,7 +62,7 @@ export const membership: EventDomain = {
   starts: {
     'a node': node,
     'an observer': { ...node, isObserver: true },
-    'a node that was outbid': { ...node, outbids: 99 },
+    'a node that was superseded too often': { ...node, outbids: 99 },
   },
   values: {
     incarnation: (_, { from }) => (from === 'b' ? [3, 1] : [1, 2]),

@@ -1,4 +1,6 @@
-/** Event domain of merging clusters: older and younger clusters, and their answers. */
+/**
+ * Event domain of cluster merging: older and newer clusters, and their responses to merge requests.
+ */
 import type { EventDomain } from '../event-domain.ts';
 import { self } from './shared-values.ts';
 

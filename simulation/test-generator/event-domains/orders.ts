@@ -1,4 +1,7 @@
-/** Event domain of the orders: with and without an end, over a restart, and after an older snapshot. */
+/**
+ * Event domain of operator orders: orders with and without an expiry time, across a restart, and
+ * after an older snapshot is restored.
+ */
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committed, hear, restored, soleIntersection, wait } from './shared-values.ts';
@@ -17,7 +20,7 @@ const settled = hear({ type: 'membership.settled' });
 export const orders: EventDomain = {
   starts: {
     'a node': { intersection: soleIntersection, stored: { orders: [], index: 0, term: 0 } },
-    'a node that starts again': {
+    'a restarted node': {
       intersection: soleIntersection,
       stored: { orders: [flash], index: 3, term: 1 },
     },

@@ -1,4 +1,7 @@
-/** Event domain of the signal controller: lamps that follow and fail, calls, plans and sensors. */
+/**
+ * Event domain of the stage controller (`phases`): lamp reports and lamp failures, calls, plans and
+ * sensor data.
+ */
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -49,7 +52,7 @@ const ordered = (...orders: readonly Pick<Order, 'order' | 'of'>[]): MachineEven
 const ready = hear({ type: 'lamps.ready' });
 const dark = hear(lamps('red', 'red'));
 const early: readonly Move[] = [ready, dark, wait, wait];
-/** The first green is lit. */
+/** Reaches the state in which the first green is lit. */
 const green: readonly Move[] = [...early, hear(lamps('green', 'red'))];
 const asked = hear(
   messageFrom('a', { type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60_000 }),
@@ -61,8 +64,8 @@ const amber: readonly Move[] = [...green, wait, wait, hear(lamps('amber', 'red')
 export const phases: EventDomain = {
   starts: {
     'a node': { ...node, intersection: soleIntersection },
-    'a node that heeds no sensors': { ...node, intersection: timed },
-    'a node that shares': { ...node, intersection: sharedIntersection },
+    'a node with fixed-time control': { ...node, intersection: timed },
+    'a node with a shared intersection': { ...node, intersection: sharedIntersection },
     'a node without lamps': { ...node, intersection: null },
   },
   leaves: [
@@ -126,7 +129,7 @@ export const phases: EventDomain = {
     [...amber, wait],
     [...amber, wait, stall(1_200)],
     [...amber, wait, hear(preempt('r'))],
-    // Too late to replace the sequence that was sent.
+    // The preemption arrives too late to replace the lamp sequence that was already sent.
     ...['p', 'r'].map((group) => [
       ...sensing,
       stall(5_100),
@@ -138,10 +141,10 @@ export const phases: EventDomain = {
     [...sensing, hear(transit('q', 20)), wait, hear(expected(coming('p')))],
     [...green, hear(transit('q', 20)), wait, wait, wait, wait],
     [ready, hear(lamps('flashingAmber', 'flashingAmber')), wait],
-    // The lamp driver lights the green late.
+    // The lamp driver switches to green late.
     [...early, stall(2_000), hear(lamps('green', 'red'))],
     [...green, hear({ type: 'lamps.lost', reason: 'a reason' }), ready, dark, wait],
-    // The call runs out before the node takes it up.
+    // The preemption call expires before the node serves it.
     [ready, hear(preempt('p')), stall(31_000), wait],
     [...green, asked, hear(preempt('p')), wait],
     [...green, hear(ordered({ order: 'dark' })), wait],

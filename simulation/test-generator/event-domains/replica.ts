@@ -1,6 +1,6 @@
 /**
- * Event domain of log replication: entries at and around the ends of the node's log, and
- * acknowledgements.
+ * Event domain of log replication: entries and acknowledgements at and around the end of the node's
+ * log.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent } from '../machine-run.ts';
@@ -36,7 +36,7 @@ const text = JSON.stringify(state);
 export const replica: EventDomain = {
   starts: {
     'a node': { ...self, stored: { base: null, first: 1, entries: [] } },
-    'a node that comes back': {
+    'a restarted node': {
       ...self,
       stored: { base: { index: 0, term: 0, state }, first: 1, entries: [] },
     },
@@ -102,7 +102,7 @@ export const replica: EventDomain = {
   ],
   openings: [
     [formed, elected('b', 1)],
-    // The log grows while an earlier write is still on its way to the disk.
+    // Appends entries while an earlier disk write is still pending.
     [formed, elected('b', 1), hear(request), hear(request), hear(request)],
     [formed, elected('a', 1)],
     [formed, elected('a', 1), hear(request)],

@@ -1,5 +1,6 @@
 /**
- * Log commands about rights of way, for the event domains of the machines of a shared intersection.
+ * Log commands for right-of-way grants, shared by the event domains of the shared-intersection
+ * machines.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
@@ -39,7 +40,10 @@ export const called = (group: string): Command => ({
   forS: 30,
 });
 export const cleared: Command = { kind: 'preempt.clear', id: 'fire' };
-/** Yellow flash by order, before and after both nodes have left their signals. */
+/**
+ * Commands that start an operator order for flashing amber, end it, and report that a node is ready
+ * to flash.
+ */
 export const flash: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
 export const signalsAgain: Command = { kind: 'order.end', intersection: 'x' };
 export const left = (node: string): Command => ({
@@ -57,7 +61,7 @@ export const rested = (fromMs: number, untilMs: number): Command => ({
   fromMs,
   untilMs,
 });
-/** Both nodes are admitted and running. */
+/** Commands that admit both nodes of the shared intersection and bring them into service. */
 export const up: readonly Command[] = [
   admit('a', sharedIntersection),
   admit('b', sharedIntersection),

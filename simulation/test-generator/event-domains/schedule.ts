@@ -1,7 +1,4 @@
-/**
- * Event domain of the schedule of rights of way: a leader's term, and the rights that are in the
- * log.
- */
+/** Event domain of the right-of-way scheduler: a leader's term and the grants in its log. */
 import type { EventDomain } from '../event-domain.ts';
 import { called, cleared, flash, granted, left, opened, up } from './rights.ts';
 import { admit, committed, hear, restored, self, sharedIntersection } from './shared-values.ts';
@@ -44,7 +41,7 @@ export const schedule: EventDomain = {
   ],
   openings: [
     [...up.map((command, k) => hear(committed(command, k + 1))), hear(kept)],
-    // Both cabinets are ready to flash by order.
+    // Reaches the state in which both cabinets are ready to flash on an operator's order.
     [
       ...[...up, flash, left('a'), left('b')].map((command, k) => hear(committed(command, k + 1))),
       hear(kept),

@@ -1,5 +1,5 @@
 /**
- * Values that several event domains share: a small intersection, served by one node or by two, its
+ * Fixtures shared by the event domains: a small intersection that one or two nodes control, its
  * plan, and common events.
  */
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
@@ -10,7 +10,7 @@ import { voter } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 
 export const timing = lan();
-/** The machine under test belongs to node b. The voters are a, b and c. */
+/** The machine under test runs on node `b`. The voters are `a`, `b` and `c`. */
 export const self = { id: 'b', store: 'sb', timing };
 export const voters = ['a', 'b', 'c'].map(voter);
 export const state: State = initialState(voters);
@@ -19,7 +19,7 @@ export const hear = (event: MachineEvent): Move => ({ type: 'hear', event });
 export const wait: Move = { type: 'wait' };
 export const stall = (ms: number): Move => ({ type: 'stall', ms });
 
-/** A message as a machine receives it. */
+/** Adds the header fields with which a machine receives a message from a peer. */
 export const messageFrom = (from: string, message: MachineEvent): MachineEvent => ({
   ...message,
   from,
@@ -43,9 +43,9 @@ const commonFields = {
     { id: 'R', green: ['r'] },
   ],
 };
-/** Served by b alone. */
+/** An intersection that node `b` controls alone. */
 export const soleIntersection: Intersection = { ...commonFields, node: 'b' };
-/** Served by b, which has group p, and by a. */
+/** A shared intersection: node `b` controls signal group `p`, and node `a` controls the others. */
 export const sharedIntersection: Intersection = {
   ...commonFields,
   nodes: { p: 'b', q: 'a', r: 'a' },
@@ -79,7 +79,7 @@ export const restored = (rest: Partial<State> = {}, index = 0): MachineEvent => 
   term: 0,
   state: { ...state, ...rest },
 });
-/** The command that admits a node, with its intersection. */
+/** Builds the log command that admits a node and its intersection. */
 export const admit = (node: string, intersection?: Intersection): Command => ({
   kind: 'district.admit',
   node,
@@ -87,7 +87,7 @@ export const admit = (node: string, intersection?: Intersection): Command => ({
   links: [],
   ...(intersection && { intersection }),
 });
-/** A member as the replicated state has it. */
+/** Builds a member record of the replicated state. */
 export const member = (node: string, intersection?: Intersection) => ({
   node,
   store: `s${node}`,

@@ -1,4 +1,7 @@
-/** Event domain of the cluster's clock: answers that come early, late, or contradict each other. */
+/**
+ * Event domain of cluster time synchronisation (`timekeeper`): responses that arrive early, arrive
+ * late or contradict each other.
+ */
 import type { EventDomain } from '../event-domain.ts';
 import { self } from './shared-values.ts';
 

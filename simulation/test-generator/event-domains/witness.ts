@@ -1,6 +1,6 @@
 /**
- * Event domain of lamp status reports: subscribers, rights of way in the log, and lamps that
- * follow.
+ * Event domain of lamp status reporting (`witness`): subscribers, right-of-way grants in the log,
+ * and lamp driver reports.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { called, granted } from './rights.ts';
@@ -10,7 +10,7 @@ export const witness: EventDomain = {
   contextsMax: 24,
   starts: {
     'a node': { id: 'b', intersection: sharedIntersection },
-    'a node that serves alone': { id: 'b', intersection: soleIntersection },
+    'a node with an unshared intersection': { id: 'b', intersection: soleIntersection },
   },
   leaves: ['replica.committed'],
   values: {
