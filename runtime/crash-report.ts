@@ -1,11 +1,11 @@
 /**
- * Handles errors that nobody caught: it makes the part that this process controls safe, writes a
- * report and ends the process with an exit code of its own. The process does not go on, because
- * after such an error its state cannot be trusted.
+ * Handles uncaught errors: puts whatever the process controls into a safe state, writes a crash
+ * report and exits with a dedicated exit code. The process never continues, because its state
+ * cannot be trusted after such an error.
  *
- * Each crash has a file of its own, from which somebody who was not there can tell what happened. A
- * report contains named items only: the error, the last journal lines, memory use. It has no
- * arguments, environment or files, so it cannot contain a key.
+ * Each crash is written to its own file, with enough detail to diagnose it later. A report contains
+ * only a fixed set of items: the error, the most recent journal lines and memory usage. It contains
+ * no arguments, environment variables or file contents, so it cannot leak a key.
  */
 
 import { join } from 'node:path';
@@ -17,27 +17,30 @@ import { storeReport } from './io/disk.ts';
 import { REPORTS_MODE } from './io/disk-job.ts';
 import { VERSION } from './version.ts';
 
-/** The exit code of a process that crashed. */
+/** The exit code after a crash. */
 const CRASHED = 4;
 
-/** Where a district's crash reports are kept by default. */
+/** Returns the default directory for a district's crash reports. */
 export const crashFolder = (district: District): string => join(latchFolder(district), 'crashes');
 
 interface CrashHandling {
-  /** Whose process it is. */
+  /** The name of the process, used in the crash report and in the error message. */
   readonly name: string;
   readonly folder: string;
-  /** Makes safe what this process controls. */
+  /** Puts whatever this process controls, such as lamps, into a safe state. */
   readonly safe?: (reason: string) => void;
-  /** Receives what happened, and where the report is. */
+  /** Receives a message that describes the crash and gives the path of the crash report. */
   readonly tell: (message: string) => void;
-  /** Resolves when that is written, or cannot be for the moment. The process ends then. */
+  /**
+   * Flushes the crash message. The process exits when the promise resolves, which must also happen
+   * if the output is currently blocked.
+   */
   readonly told?: () => Promise<void>;
 }
 
 /**
- * From now on, an uncaught error ends this process. Returns a function that must receive each line
- * of its journal.
+ * Installs handlers that exit the process on an uncaught error. Returns a function that must be
+ * called with each journal line, so that the crash report can include the most recent lines.
  */
 export const handleCrashes = ({
   name,
@@ -48,7 +51,7 @@ export const handleCrashes = ({
 }: CrashHandling): ((line: JournalLine) => void) => {
   const lines = new LastLines();
   const trouble = folderTrouble(folder, REPORTS_MODE);
-  if (trouble !== undefined) tell(`after a crash there would be no report: ${trouble}`);
+  if (trouble !== undefined) tell(`crash reports cannot be saved: ${trouble}`);
   let hasCrashed = false;
   let isEnding = false;
   const end = () => {
@@ -56,18 +59,18 @@ export const handleCrashes = ({
     process.exit(CRASHED);
   };
   const crash = (how: Crash['how'], error: unknown) => {
-    // A failure at the end must not prevent the end.
+    // An error during exit must not prevent the process from exiting.
     if (isEnding) process.exit(CRASHED);
-    // More errors may follow from the first, before its report is written.
+    // The first error may cause further errors before the crash report is written.
     if (hasCrashed) return;
     hasCrashed = true;
     const reason = error instanceof Error ? error.message : String(error);
-    attempt(() => safe?.(`its process crashed: ${reason}`));
+    attempt(() => safe?.(`the process crashed: ${reason}`));
     const crashed = { atMs: Date.now(), name, version: VERSION, how, error, lines: lines.last() };
     void writeReport(folder, crashed)
       .then(
-        (path) => `the report is ${path}`,
-        () => `no report could be written to ${folder}`,
+        (path) => `the crash report is in ${path}`,
+        () => `the crash report could not be written to ${folder}`,
       )
       .then((where) => tell(`${name} crashed: ${reason}; ${where}`))
       .then(told)
@@ -86,14 +89,14 @@ const attempt = <T>(act: () => T): T | undefined => {
   }
 };
 
-/** Journal lines in one report. */
+/** Maximum number of journal lines in a crash report. */
 const LINES_MAX = 200;
-/** Greatest number of characters of these lines, because messages may be long. */
+/** Maximum total length of the journal lines in a crash report, because messages can be long. */
 const LINES_CHARS_MAX = 1_000_000;
-/** Greatest number of characters of an error's text, and of its stack. */
+/** Maximum length of the error message, and of the stack trace, in a crash report. */
 const TEXT_CHARS_MAX = 20_000;
 
-/** The last lines of a journal. */
+/** A bounded buffer of the most recent journal lines. */
 export class LastLines {
   readonly #lines: JournalLine[] = [];
 
@@ -102,7 +105,7 @@ export class LastLines {
     if (this.#lines.length > 2 * LINES_MAX) this.#lines.splice(0, LINES_MAX);
   }
 
-  /** Oldest first. When there are too many characters, the newest lines are kept. */
+  /** Returns the buffered lines, oldest first. Drops the oldest lines to fit `LINES_CHARS_MAX`. */
   last(): readonly JournalLine[] {
     const lines = this.#lines.slice(-LINES_MAX);
     let chars = 0;
@@ -114,10 +117,10 @@ export class LastLines {
   }
 }
 
-/** What is known of a crash. */
+/** The details of a crash that are written to its report. */
 export interface Crash {
   readonly atMs: number;
-  /** Whose process it was. */
+  /** The name of the process that crashed. */
   readonly name: string;
   readonly version: string;
   readonly how: 'uncaughtException' | 'unhandledRejection';
@@ -126,8 +129,8 @@ export interface Crash {
 }
 
 /**
- * Writes a report that only its owner can read, and returns its path. Rejects when it cannot be
- * written.
+ * Writes a crash report that only the file's owner can read, and returns its path. Rejects if the
+ * report cannot be written.
  */
 export const writeReport = async (
   folder: string,
@@ -147,7 +150,7 @@ export const writeReport = async (
   return storeReport(folder, name, `${JSON.stringify(report, undefined, 1)}\n`);
 };
 
-/** Any value can be thrown. */
+/** Converts a thrown value, which need not be an `Error`, to a JSON object of bounded size. */
 const errorOf = (error: unknown) => {
   if (!(error instanceof Error)) return { name: typeof error, message: cut(String(error)) };
   const { name, message, stack = '' } = error;

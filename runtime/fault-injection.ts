@@ -1,10 +1,9 @@
 /**
- * Injects faults into a node that `greenwave up` started: into its clock, and into the network as
- * that node sees it.
+ * Injects clock and network faults into a node that was started by `greenwave up`.
  *
- * `up` sends the faults over a pipe between the two processes, so nobody else can use it. A node
- * that was started otherwise has no such channel. When its supervisor ends, all injected faults end
- * too.
+ * `up` sends the faults over the IPC channel between the two processes, so no other process can
+ * inject faults. A node that was started in another way has no such channel. All injected faults
+ * are cleared when the supervisor exits.
  */
 import { type Clock, realClock } from '../actors/bus/clock.ts';
 import { type Static, Type } from '../protocol/schema.ts';
@@ -25,15 +24,15 @@ const faultsSchema = Type.Object({
   ),
   lossRatio: Type.Number({ minimum: 0, maximum: 1 }),
   latencyMsMax: ms,
-  /** How fast the node's clock runs ahead. In microseconds per second. */
+  /** Drift of the node's clock, in microseconds per second. A positive value makes it run fast. */
   driftPpm: Type.Number({ minimum: -100_000, maximum: 100_000 }),
 });
 export type InjectedFaults = Static<typeof faultsSchema>;
 
 interface FaultChannel {
-  /** The clock and network that the node runs on. */
+  /** The clock that the node must use. Injected drift applies to this clock. */
   readonly clock: Clock;
-  /** Puts the injected network faults on a transport, for one incarnation of the node. */
+  /** Wraps the transport of one incarnation so that injected network faults apply to it. */
   readonly through: (transport: Transport) => Transport;
 }
 
@@ -56,7 +55,7 @@ export const openFaultChannel = (node: string): FaultChannel => {
     if (isFaults.isValid(word)) inject(word);
   });
   process.on('disconnect', () => inject(nothing));
-  // The channel must not keep the process alive.
+  // The IPC channel must not keep the process alive.
   channel.unref();
   return {
     clock,
@@ -70,21 +69,25 @@ export const openFaultChannel = (node: string): FaultChannel => {
 
 const SENDER = /"sender_id":"((?:[^"\\]|\\.)*)"/;
 
-/** The sender of a message. The header comes first, and no other text precedes it. */
+/**
+ * Extracts the sender id from an encoded message. The header is serialised first, so the first
+ * match is always the header's field.
+ */
 const senderOf = (bytes: Uint8Array): string | undefined => {
   const found = SENDER.exec(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
   return found?.[1] === undefined ? undefined : (JSON.parse(`"${found[1]}"`) as string);
 };
 
-/**
- * The clock of a host with a wrong crystal: it runs ahead by a constant number of microseconds per
- * second, and never jumps.
- */
+/** A timer handle of `SkewedClock`. The underlying timer is replaced when it is rearmed. */
 
 interface Alarm {
   timer: unknown;
 }
 
+/**
+ * Simulates a host with an inaccurate oscillator: the clock drifts at a constant rate and never
+ * jumps.
+ */
 export class SkewedClock implements Clock {
   readonly #true: Clock;
   #rate = 1;
@@ -99,7 +102,7 @@ export class SkewedClock implements Clock {
 
   now = (): number => this.#sinceMs + (this.#true.now() - this.#sinceTrueMs) * this.#rate;
 
-  /** From now on the clock runs ahead by this much. */
+  /** Sets the drift rate from now on, in parts per million. */
   drift(ppm: number): void {
     const now = this.now();
     this.#sinceTrueMs = this.#true.now();
@@ -114,8 +117,8 @@ export class SkewedClock implements Clock {
       alarm.timer = this.#true.setTimeout(ring, leftMs / this.#rate);
     };
     const ring = () => {
-      // The clock may have become slower meanwhile. A remainder below the resolution of a timer is
-      // not waited for.
+      // The clock may have slowed down since the timer was set. A remaining delay below the timer
+      // resolution of 1 ms is ignored.
       const leftMs = dueMs - this.now();
       if (leftMs < 1) fire();
       else arm(leftMs);

@@ -1,26 +1,30 @@
 /**
- * Runs the incarnations of a node one after another in the same process. A new one begins when the
- * node leaves its cluster for another, and when other nodes know a later incarnation of it, because
- * it lost its disk while its clock was set back. The lamp driver bridges the gap.
+ * Runs successive incarnations of a node in one process. The node restarts as a new incarnation
+ * when its cluster merges into another, or when peers have seen a newer incarnation (which happens
+ * if the node lost its disk and its clock was set back). The lamp driver controls the lamps during
+ * the restart.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
 import { nothingStored, type Store, volatileStore } from '../actors/storage.ts';
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId, openLevelStore } from './store/level-store.ts';
 
-/** What the previous incarnation knew when it ended. */
+/** The state that an incarnation passes on to its successor. */
 export interface Former {
   readonly store: Store;
-  /** The cluster that it chose instead of its own. */
+  /** The cluster that the node decided to join in place of its own. */
   readonly group?: string;
-  /** An incarnation of this node that others know. The next one must be later. */
+  /** A newer incarnation of this node that peers have seen. The next incarnation must exceed it. */
   readonly known?: number;
 }
 
 /** Opens the store of the next incarnation. */
 export type OpenStore = (former?: Former) => Promise<Store>;
 
-/** Opens stores in a folder. Without a folder, a store in memory keeps only the chosen cluster. */
+/**
+ * Returns a function that opens the store in the directory `data`. Without a directory, each store
+ * is in memory, and only the cluster to join is carried over from the previous incarnation.
+ */
 export const storesIn =
   (data: string | undefined, trouble: (message: string, alarm?: AlarmKind) => void): OpenStore =>
   async (former) => {
@@ -31,36 +35,38 @@ export const storesIn =
     return volatileStore(identity, { ...nothingStored, group });
   };
 
-/** How one incarnation is followed by the next. */
+/** The node options through which an incarnation requests a restart. */
 export interface Next {
-  /** Call this when the node has left its cluster. */
+  /** Must be called when the node has left its cluster to join the cluster `group`. */
   readonly yielded: (group: string) => void;
-  /** Call this when others know the incarnation `by` of this node. */
+  /** Must be called when peers have seen the newer incarnation `by` of this node. */
   readonly outlived: (by: number) => void;
-  /** How often `outlived` has been called. */
+  /** Number of restarts caused by `outlived` so far. */
   readonly outbids: number;
 }
 
-/** Creates the node of one incarnation. */
+/** Creates the node for one incarnation. */
 export type Create = (store: Store, next: Next) => GreenwaveNode;
 
 export interface Living {
   readonly create: Create;
   readonly open: OpenStore;
-  /** The next incarnation could not be started. */
+  /** Called if the next incarnation fails to start. */
   readonly failed: (error: unknown) => void;
 }
 
-/** Starts the first incarnation. Returns a function that stops the present one cleanly. */
+/**
+ * Starts the first incarnation. Returns a function that gracefully stops the current incarnation.
+ */
 export const live = (first: Store, { create, open, failed }: Living): (() => Promise<void>) => {
   const begin = (store: Store, outbids: number): GreenwaveNode => {
     let isOver = false;
     const follow = (why: Omit<Former, 'store'>, after: number) => {
-      // An incarnation ends once, even for two reasons.
+      // Restart only once, even if both restart conditions occur.
       if (isOver) return;
       isOver = true;
       node.kill();
-      // A folder can be opened again only after it was closed.
+      // The store must be closed before its directory can be reopened.
       const next = store.close().then(async () => begin(await open({ store, ...why }), after));
       running = next.catch((error: unknown) => {
         failed(error);

@@ -1,38 +1,37 @@
 /**
- * A node's connection to an inspector. It reconnects, and keeps a bounded number of bytes for an
- * inspector that does not read. Whatever the inspector sends is ignored: events only flow out.
+ * A node's connection to an inspector. It reconnects automatically, and limits the data buffered
+ * for an inspector that is not reading. The stream is one-way: messages from the inspector are
+ * ignored.
  */
 import { createRequire } from 'node:module';
 import type WebSocket from 'ws';
 import type { InspectorFeed, Outlet } from '../actors/observability/inspector-feed.ts';
 
 /**
- * The default port of `@statelyai/inspect`, so its receivers find this one without configuration.
+ * The default port of `@statelyai/inspect`, so that its receivers connect without configuration.
  */
 export const INSPECTOR_PORT = 8080;
 export const INSPECTOR_URL = `ws://127.0.0.1:${INSPECTOR_PORT}`;
 /**
- * The header by which a node identifies itself. A browser cannot set it, so no web page can pose as
- * a node.
+ * The HTTP header that identifies a node. Browsers cannot set it on a WebSocket, so a web page
+ * cannot impersonate a node.
  */
 export const NODE_HEADER = 'greenwave-node';
 
-/**
- * In milliseconds: the pause before another attempt, and the longest time that connecting and
- * closing may take.
- */
+/** The delay before reconnecting, and the timeouts for connecting and closing. */
 const AGAIN_MS = 2000;
 const CONNECT_MS_MAX = 5000;
 const CLOSE_MS_MAX = 500;
 /**
- * Unread bytes: above the first limit nothing more is sent, until there are fewer than the second.
+ * Backpressure thresholds: sending pauses when the send buffer exceeds the high-water mark, and
+ * resumes when it falls below the low-water mark.
  */
 const FULL_BYTES = 2 ** 20;
 const ROOM_BYTES = 2 ** 18;
 
 export interface StreamOptions {
   readonly url: string;
-  /** District and node, as in the ids of its actors. */
+  /** The district name and node id, as they appear in the node's actor ids. */
   readonly name: string;
   readonly trouble: (message: string) => void;
 }
@@ -55,9 +54,9 @@ export class InspectorStream implements Outlet {
     return this.#state;
   }
 
-  /** From now on, streams this incarnation of the node. */
+  /** Switches the stream to the feed of a new incarnation of the node. */
   show(inspector: Pick<InspectorFeed, 'describeAll' | 'flush'>): void {
-    // The last events of the previous incarnation come before the first of this one.
+    // Flush first, so that all events of the previous incarnation precede those of the new one.
     this.#inspector?.flush();
     this.#inspector = inspector;
   }
@@ -72,7 +71,7 @@ export class InspectorStream implements Outlet {
     this.#look();
   }
 
-  /** Sends what is pending, closes the connection, and waits only briefly. */
+  /** Flushes pending events and closes the connection, waiting at most `CLOSE_TIMEOUT_MS`. */
   async close(): Promise<void> {
     this.#inspector?.flush();
     this.#isEnded = true;
@@ -92,7 +91,7 @@ export class InspectorStream implements Outlet {
 
   #connect(): void {
     const { url, name } = this.#options;
-    // Loaded only now: it takes 5 MB, and few nodes are inspected.
+    // Load `ws` lazily: it uses 5 MB of memory, and few nodes are inspected.
     const Socket = createRequire(import.meta.url)('ws') as typeof WebSocket;
     const socket = new Socket(url, {
       headers: { [NODE_HEADER]: encodeURIComponent(name) },
@@ -109,18 +108,18 @@ export class InspectorStream implements Outlet {
     socket.on('close', () => {
       this.#state = 'shut';
       if (this.#isEnded) return;
-      this.#miss('it went away');
+      this.#miss('connection closed');
       this.#again = setTimeout(() => this.#connect(), AGAIN_MS).unref();
     });
   }
 
-  /** Reports each loss of the inspector once, not each attempt. */
+  /** Reports a lost connection once per outage rather than on every reconnection attempt. */
   #miss(why: string): void {
     if (this.#isTold || this.#isEnded) return;
     this.#isTold = true;
     const { url, trouble } = this.#options;
     const remedy = 'start one with: greenwave inspect';
-    trouble(`no inspector at ${url} (${why || 'it does not answer'}); ${remedy}`);
+    trouble(`cannot reach an inspector at ${url} (${why || 'no response'}); ${remedy}`);
   }
 
   #look(): void {

@@ -10,23 +10,34 @@ import type { Show } from '../protocol/cluster/event.ts';
 import { isLater, type LastSequence } from '../protocol/cluster/incarnation.ts';
 
 /**
- * By how many milliseconds the clock comparison may become less precise than the node was told,
- * because a busy host answers slowly, or more precise, before the node is told again.
+ * Margin added to the measured clock error bound before it is reported to the node. It absorbs slow
+ * responses on a busy host. An improved bound is reported only if it is better by at least this
+ * margin.
  */
 const BOUND_ROOM_MS = 10;
 
-/** Where a lamp driver listens, and who else receives what it shows. */
+/** Options for {@link lampsAt}: the lamp driver's address and optional hooks. */
 export interface LampDoor {
+  /** The socket address on which the lamp driver listens. */
   readonly door: Door;
-  /** Receives what the driver shows, with its own time stamp. */
+  /** Called with each lamp state that the driver reports, including the driver's timestamp. */
   readonly shown?: (line: LampsShowing) => void;
-  /** The node's monotonic clock; the process's own by default. In milliseconds. */
+  /** Returns the node's monotonic time in milliseconds. Defaults to `performance.now`. */
   readonly now?: () => number;
 }
 
 /**
- * Connects to a lamp driver, and retries until it is there. Never throws: problems are reported as
- * `lost`, `refused` or `outlived`.
+ * Creates the `lamps` option for a node that uses a lamp driver in another process. The connection
+ * is retried until the driver is available. Errors are never thrown; they are reported through the
+ * `lost`, `refused` and `outlived` handlers.
+ *
+ * @param options The driver's socket address and optional hooks.
+ * @returns A function that connects each incarnation of the node to the driver.
+ * @example
+ * ```ts
+ * const lamps = lampsAt({ door: { path: '/run/greenwave/lamps.sock' } });
+ * await runNode({ district, id: 'n1', lamps, ended: console.error });
+ * ```
  */
 export const lampsAt =
   ({ door, shown, now = () => performance.now() }: LampDoor): OpenLamps =>
@@ -35,15 +46,17 @@ export const lampsAt =
     const readiness = new Readiness(handlers);
     let counter = 0;
     let hasLeft = false;
-    /** The last sequence whose result the node wants to know. */
+    /** The most recent command for which the node requested a confirmation. */
     let asked: { readonly counter: number; readonly ticket: number } | undefined;
     /**
-     * Whether the driver follows a later incarnation of this node than the present one; if so,
-     * reports it.
+     * Returns true, and notifies the node, if the driver has accepted a newer incarnation of this
+     * node.
      */
     const isOutlived = (last: LastSequence | undefined): boolean => {
       if (!last || hasLeft || !isLater(last, { incarnation, counter })) return false;
-      readiness.lose(`the lamp driver heeds a later life of ${node} (${last.incarnation})`);
+      readiness.lose(
+        `the lamp driver has accepted a newer incarnation of ${node} (${last.incarnation})`,
+      );
       handlers.outlived(last.incarnation);
       return true;
     };
@@ -57,7 +70,8 @@ export const lampsAt =
         entered: (line) => {
           if (isOutlived(line.last)) return;
           if (line.digest === digest) readiness.gain(client.synced()?.boundMs ?? 0);
-          else readiness.mismatch('the lamp driver guards another description of the intersection');
+          else
+            readiness.mismatch('the lamp driver has a different description of the intersection');
         },
         compared: () => readiness.compared(client.synced()?.boundMs ?? Number.POSITIVE_INFINITY),
         answer: (line) => {
@@ -83,8 +97,8 @@ export const lampsAt =
       if (ticket !== undefined) asked = { counter, ticket };
       const knownMs = client.synced()?.boundMs ?? 0;
       if (knownMs > boundMs) {
-        // The node planned for a more precise clock. It receives the present precision and plans
-        // again.
+        // The command assumes a tighter clock error bound than the current one. Report the current
+        // bound instead of sending it, so that the node plans again.
         readiness.changed(knownMs);
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
@@ -101,13 +115,11 @@ export const lampsAt =
     };
   };
 
-/**
- * Reports whether the driver is there and how precisely its clock is known, whenever that changes.
- */
+/** Notifies the node when the driver's availability or the clock error bound changes. */
 class Readiness {
   readonly #handlers: LampHandlers;
   #told: 'nothing' | 'ready' | 'lost' | 'rejected' = 'nothing';
-  /** The precision that the node was last told. */
+  /** The clock error bound that was last reported to the node. */
   #boundMs = 0;
 
   constructor(handlers: LampHandlers) {
@@ -121,8 +133,8 @@ class Readiness {
   }
 
   /**
-   * Without this, a node that started on a busy host would keep its first, imprecise comparison for
-   * ever.
+   * Reports an improved clock error bound. Otherwise a node that started on a busy host would keep
+   * its first, imprecise bound forever.
    */
   compared(measuredMs: number): void {
     const isBetter = roomy(measuredMs) + BOUND_ROOM_MS <= this.#boundMs;
@@ -139,7 +151,10 @@ class Readiness {
     this.#handlers.lost(reason);
   }
 
-  /** Reports a driver with a different description, even if it was already reported as lost. */
+  /**
+   * Reports that the driver has a different description of the intersection, even if the driver was
+   * already reported as lost.
+   */
   mismatch(reason: string): void {
     if (this.#told === 'rejected') return;
     this.#told = 'rejected';

@@ -1,13 +1,15 @@
-/** Decides when a lamp driver process stops: at a signal, or after a period without nodes. */
+/**
+ * Decides when a lamp driver process stops: on a signal, or after a period with no connected nodes.
+ */
 
 import { hostClock } from '../cabinet/host-clock.ts';
 import { onStopSignal } from './io/process-io.ts';
 import type { RunningLamps } from './run-lamp-driver.ts';
 
-/** How often a driver with `--linger` checks whether a node is connected. In milliseconds. */
+/** Interval at which a driver started with `--linger` checks whether it is still needed. */
 const LINGER_LOOK_MS = 250;
 
-/** Resolves at a stop signal, or when no node has been connected for `lingerS` seconds. */
+/** Resolves on a stop signal, or when the driver has not been needed for `lingerS` seconds. */
 export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): Promise<void> =>
   new Promise((resolve) => {
     let neededMs = hostClock.now();

@@ -7,8 +7,8 @@ import type { District } from '../protocol/district/whole-district.ts';
 import { startGreenwave } from './io/process-io.ts';
 
 /**
- * A lamp driver that a node started runs this much longer than the node, so that it can end every
- * green with its amber. In seconds.
+ * How long a lamp driver that was started by a node outlives that node, so that it can end every
+ * green with amber.
  */
 const LINGER_S = 60;
 
@@ -17,8 +17,8 @@ interface LampDriver {
   /** The driver process, if this process started it. */
   readonly child?: ChildProcess;
   /**
-   * The driver was started by somebody else, so no journal contains its lamps unless this node adds
-   * them.
+   * True if the driver was started independently of this node. Its lamp changes then appear in no
+   * journal unless this node records them.
    */
   readonly isForeign: boolean;
 }
@@ -32,13 +32,16 @@ export interface LampDriverOptions {
   readonly socket: string | undefined;
   /** Additional arguments of `greenwave lamps` for a new driver. */
   readonly driverArguments: readonly string[];
-  /** A new driver writes its journal to the standard output of this process. */
+  /** If true, a new driver writes its journal to the standard output of this process. */
   readonly sharesJournal: boolean;
   /** Called before a new driver is started. */
   readonly onStart: () => void;
 }
 
-/** Starts a driver only if `socket` is undefined and none is running. */
+/**
+ * Returns the lamp driver to use. Starts one only if `socket` is undefined and no driver is
+ * running.
+ */
 export const findOrStartLampDriver = async ({
   file,
   district,
@@ -51,7 +54,7 @@ export const findOrStartLampDriver = async ({
   const path = cabinetSocket(district, intersection.id);
   if (socket === 'own') return { path, isForeign: true };
   if (socket !== undefined) return { path: socket, isForeign: false };
-  // A driver that is ending is of no use any more. The next one waits for it.
+  // A driver that is shutting down counts as absent. The new driver waits for it to exit.
   const isThere = (await isAnswered(path)) && !(await processAt(path))?.isEnding;
   if (isThere) return { path, isForeign: true };
   const json = sharesJournal ? ['--json'] : [];

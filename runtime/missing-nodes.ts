@@ -1,7 +1,7 @@
 /**
- * Tells an operator that a node waits for others, whom it has heard and who is missing. A node
- * cannot know whether the others are off or the network keeps them apart, and it says nothing by
- * itself, because it goes on trying.
+ * Warns the operator when a node is waiting for peers, and lists the peers that it has found and
+ * those that are missing. A node cannot distinguish stopped peers from a network partition, and it
+ * retries indefinitely, so without this warning it would report nothing.
  */
 import type { Clock } from '../actors/bus/clock.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
@@ -9,19 +9,22 @@ import { nodesOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import { multicastAdvice } from './multicast-advice.ts';
 
-/** How often the node is looked at. */
+/** Interval at which the node's peers and leader are checked. */
 const LOOK_MS = 5_000;
-/** How long it may hear nobody before that is reported; a start takes a few seconds. */
+/** Time without any peer after which a warning is reported. A normal start takes a few seconds. */
 const ALONE_MS = 10_000;
-/** How long it may have no leader although it hears others: a busy host elects one late. */
+/**
+ * Time with peers but without a leader after which a warning is reported. Elections take longer on
+ * a busy host.
+ */
 const LEADERLESS_MS = 30_000;
-/** The most nodes that are listed by name. */
+/** Maximum number of nodes that a warning lists by name. */
 const NAMES_MAX = 10;
 
 export interface MissingNodesOptions {
   readonly id: string;
   readonly district: District;
-  /** The address of this host that the node uses. */
+  /** The address of the network interface that the node uses. */
   readonly interface: string;
   readonly clock: Clock;
   readonly report: (message: string) => void;
@@ -29,11 +32,11 @@ export interface MissingNodesOptions {
 
 export class MissingNodes {
   readonly #options: MissingNodesOptions;
-  /** The nodes of the district that its file names, without this one. */
+  /** All other nodes in the district file. */
   readonly #others: readonly string[];
   readonly #heard = new Set<string>();
   #leader: string | null = null;
-  /** When the node last had a leader and company. */
+  /** The last time at which the node had a leader and was not isolated. */
   #wellMs: number;
   #hasReported = false;
   #timer: unknown;
@@ -46,13 +49,13 @@ export class MissingNodes {
     this.#arm();
   }
 
-  /** A new incarnation of the node begins. */
+  /** Resets the known peers and leader when a new incarnation of the node starts. */
   restarted(): void {
     this.#heard.clear();
     this.#leader = null;
   }
 
-  /** Receives every event of the node. */
+  /** Must be called with every event of the node. */
   see(event: Emitted): void {
     if (event.type === 'membership.sighted' && event.phase !== 'observer') {
       this.#heard.add(event.peer);
@@ -87,11 +90,12 @@ export class MissingNodes {
   #report(): void {
     const { district, interface: address, report } = this.#options;
     const missing = this.#others.filter((node) => !this.#heard.has(node));
-    const expected = district.expect === undefined ? '' : ` of the ${district.expect} expected`;
+    const expected =
+      district.expect === undefined ? '' : ` of the ${district.expect} expected nodes`;
     const state =
       this.#leader === null
-        ? `waits for a majority${expected}: heard ${listOf([...this.#heard])}`
-        : 'runs alone: heard nobody';
+        ? `waiting for a majority${expected}: found ${listOf([...this.#heard])}`
+        : 'running alone: found no peers';
     const absent = missing.length === 0 ? '' : `, missing ${listOf(missing)}`;
     const advice =
       this.#heard.size === 0 ? `. ${multicastAdvice(address, district.discovery)}` : '';
@@ -100,7 +104,7 @@ export class MissingNodes {
 }
 
 const listOf = (names: readonly string[]): string => {
-  if (names.length === 0) return 'nobody';
+  if (names.length === 0) return 'no peers';
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
   return `${names.toSorted().slice(0, NAMES_MAX).join(', ')}${more}`;
 };

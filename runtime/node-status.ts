@@ -1,7 +1,7 @@
 /**
- * The status of a node for `greenwave metrics`. Most of it is read from the machines when somebody
- * asks. Only what no machine remembers is counted as it passes on the bus: elections, greens and
- * bytes. The counts go on when the node begins its next incarnation in the same process.
+ * Collects the status of a node for `greenwave metrics`. Most values are read from the machines on
+ * request. Values that no machine stores (elections, greens and bytes) are counted from bus events.
+ * The counters persist across incarnations within the same process.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
 import { Lateness, processFigures } from '../cabinet/process-figures.ts';
@@ -28,24 +28,24 @@ export class NodeFigures {
   readonly #greens = new Map<string, number>();
   readonly #greenEnds = new Map<string, number>();
 
-  /** Receives every event of the node's bus. */
+  /** Must be called with every event on the node's bus. */
   see(event: BusEvent): void {
     if (event.type === 'wire.said') this.#sentBytes += event.bytes;
     else if ('bytes' in event) this.#receivedBytes += event.bytes;
     else if (event.type === 'election.elected') {
-      // The same election may be reported again, when the node hears of it from others.
+      // The same election can be reported again when the node learns of it from peers.
       if (event.term !== this.#electedTerm) this.#elections += 1;
       this.#electedTerm = event.term;
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
-      // What it says of an end is about the green before.
+      // `endedBy` refers to the previous green, so the first event has no green end to count.
       if (this.#mode !== undefined) count(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
       count(this.#greens, event.mode);
     }
   }
 
-  /** The status at the time `nowMs` of the node's clock. */
+  /** Returns the node's status at `nowMs`, a time on the node's clock. */
   of(node: GreenwaveNode, intersection: string | undefined, nowMs: number): NodeStatus {
     const replica = contextOf<Replica>(node, 'replica');
     const view = contextOf<Membership>(node, 'membership')?.view ?? [];

@@ -1,6 +1,6 @@
 /**
- * Validates the options of library functions. The commands parse their options with the same
- * ranges and choices, so both accept the same values.
+ * Validates the options of library functions. CLI commands parse their options with the same ranges
+ * and choices, so both accept the same values.
  */
 import { inspect } from 'node:util';
 import { OperatorError } from './files/operator-error.ts';

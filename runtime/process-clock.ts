@@ -1,4 +1,4 @@
-/** The elapsed time and CPU time of this process. */
+/** Measures the elapsed time and the CPU time of this process. */
 
 export const processClock = {
   nowMs: (): number => performance.now(),

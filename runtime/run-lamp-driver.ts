@@ -1,7 +1,7 @@
 /**
- * Runs the lamp drivers of intersections on this host, each at its own socket, with latches that
- * survive the process. `greenwave lamps` uses this, and so does a lamp driver with bulbs of your
- * own (`docs/lamp-driver.md`).
+ * Runs the lamp drivers for intersections on this host. Each driver has its own socket, and its
+ * latch persists across restarts. Used by `greenwave lamps` and by drivers with custom hardware
+ * (`docs/lamp-driver.md`).
  */
 import { CabinetError, cabinetSocket, makeSocketFolder } from '../cabinet/address.ts';
 import type { DriverClock } from '../cabinet/alarm.ts';
@@ -23,59 +23,94 @@ import { openIo } from './io/io-process.ts';
 import { followKeyFile, namedKeyring } from './keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
-/** What lamp drivers show: `t` in milliseconds since the Unix epoch, `nowMs` on the host's clock. */
+/**
+ * The lamp state of an intersection, as reported by its lamp driver. `t` is in milliseconds since
+ * the Unix epoch, and `nowMs` is on the host's monotonic clock.
+ */
 export type Shown = Omit<LampsShowing, 'type'>;
 
-/** Which lamps are driven, and who is informed. */
+/** Options for {@link runLamps}. */
 export interface LampsOptions {
+  /** The district that contains the intersections. */
   readonly district: District;
-  /** The intersections to drive; by default all of the district. */
+  /** The intersections to drive. Defaults to all intersections of the district. */
   readonly intersections?: readonly Intersection[];
   /**
-   * The bulbs of an intersection. Without them its lamps are reported to `shown` only. Throws a
-   * `CabinetError` where bulbs are missing.
+   * Returns the hardware that switches an intersection's bulbs. Without hardware, the lamp state is
+   * only reported to `shown`. The function should throw a `CabinetError` if bulbs are missing.
    */
   readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
-  /** The Unix socket to listen at, for one intersection; by default its own, `cabinetSocket`. */
+  /**
+   * The Unix socket to listen on when driving a single intersection. Defaults to the path that
+   * `cabinetSocket` returns.
+   */
   readonly socket?: string;
   /**
-   * The folder in which latches survive this process; by default one in the user's state folder.
+   * The directory in which latches are persisted. Defaults to a subdirectory of the user's state
+   * directory.
    */
   readonly latch?: string;
-  /** A key file of nodes. With it, only operators can clear latches, with their own key. */
+  /** The path of the node key file. If set, clearing a latch requires the operator key. */
   readonly keyFile?: string;
-  /** Called at every change. */
+  /** Called whenever the lamps of an intersection change. */
   readonly shown?: (shown: Shown) => void;
-  /** Receives what an operator should know: latches, rejected sequences, a suspended host. */
+  /**
+   * Receives messages for the operator, for example about latches, rejected sequences or a
+   * suspended host.
+   */
   readonly report: (report: Report) => void;
 }
 
-/** Running lamp drivers. */
+/** A handle to the lamp drivers that {@link runLamps} started. */
 export interface RunningLamps {
-  /** Whether a node is connected, or road users may be moving on what is lit. */
+  /**
+   * Returns true if a node is connected, or if road users may still be moving on the current
+   * signals.
+   */
   isNeeded(): boolean;
-  /** Latches all intersections to flashing red at once, until an operator has inspected them. */
+  /**
+   * Immediately latches all intersections to flashing red, until an operator clears the latch.
+   *
+   * @param reason The cause, which is stored with the latch.
+   */
   fail(reason: string): void;
-  /** Ends every green with its amber and clearance, then stops listening. Red is left on. */
+  /**
+   * Stops the drivers gracefully: ends every green with amber and red clearance, then closes the
+   * sockets. The lamps are left at red.
+   */
   end(): Promise<void>;
 }
 
 /**
- * Opens all sockets, or none and throws an `OperatorError`, for instance because another driver
- * serves one of the intersections. From then on lamps are red, then flash, until a node commands
- * them.
+ * Starts a lamp driver for each intersection. The lamps show red and then flash until a node sends
+ * commands. If any driver cannot be started, none is left running.
+ *
+ * @param options The district, its hardware and the callbacks.
+ * @returns A handle for stopping or latching the drivers.
+ * @throws `OperatorError` if a socket, the hardware or the key file cannot be used, for example
+ * because another driver already serves one of the intersections.
+ * @example
+ * ```ts
+ * const lamps = await runLamps({
+ *   district: readDistrict('district.json'),
+ *   hardwareOf: (intersection) => memoryHardware(intersection),
+ *   report: ({ kind, message }) => printLine(`${kind}: ${message}`),
+ * });
+ * process.once('SIGTERM', () => void lamps.end());
+ * ```
  */
 export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => {
   const cabinets: Cabinet[] = [];
-  // Where it has been opened already, it also writes what this process prints.
+  // Start an I/O process for disk access. If one already handles this process's output, it is
+  // reused.
   openIo('ignore');
-  const { operators, unfollow } = operatorsOf(options);
+  const { operators, unwatch: unfollow } = operatorsOf(options);
   const lateness = new Lateness();
   const suspended = (byMs: number) => {
     for (const cabinet of cabinets) cabinet.suspended(byMs);
   };
   const suspension = watchSuspension(hostClock, hostUptimeMs, suspended, lateness);
-  // Reading the time first detects a suspension, so no outdated command is followed.
+  // Check for a suspension on every clock read, so that a stale command is never executed.
   const now = () => {
     suspension.look();
     return hostClock.now();
@@ -99,8 +134,8 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
       driversOf(cabinets).some((driver) => driver.isBusy()),
     fail: (reason) => {
       for (const driver of driversOf(cabinets)) throwingLater(driver.fail.bind(driver))(reason);
-      // If the process ends now, lamps that flash must not stay dark. Before other listeners, because
-      // one of them ends this process at once (`program.ts`).
+      // If the process exits now, flashing lamps must not be left dark. Prepend the listener,
+      // because another `exit` listener terminates the process immediately (`program.ts`).
       process.off('exit', close).prependOnceListener('exit', close);
     },
     end: async () => {
@@ -113,7 +148,10 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   };
 };
 
-/** Errors of a listener are thrown when the lamps have changed, because they must not prevent that. */
+/**
+ * Wraps a listener so that its errors are rethrown in a microtask and cannot interrupt a lamp
+ * change.
+ */
 const throwingLater =
   <T>(act: (what: T) => void) =>
   (what: T): void => {
@@ -126,12 +164,12 @@ const throwingLater =
     }
   };
 
-/** Who may clear latches, by a key file that may change. */
+/** Loads the keys that authorise clearing a latch, and reloads them when the key file changes. */
 const operatorsOf = ({ district, keyFile, report }: LampsOptions) => {
   const operators = namedKeyring(district.name, keyFile === undefined ? {} : { keyFile });
-  if (!operators || keyFile === undefined) return { operators, unfollow: () => {} };
+  if (!operators || keyFile === undefined) return { operators, unwatch: () => {} };
   const tell = (message: string) => report({ kind: 'error', message });
-  return { operators, unfollow: followKeyFile(operators, keyFile, tell) };
+  return { operators, unwatch: followKeyFile(operators, keyFile, tell) };
 };
 
 interface Opening extends LampsOptions {
@@ -159,7 +197,7 @@ const openAll = async (
   const trouble = folderTrouble(latch);
   for (const one of intersections) {
     if (trouble !== undefined) {
-      const message = `the latch is not durable: ${trouble}`;
+      const message = `the latch cannot be persisted: ${trouble}`;
       report({ kind: 'error', intersection: one.id, message });
     }
     const path = socket ?? cabinetSocket(district, one.id);

@@ -1,7 +1,7 @@
 /**
- * Runs a node on this host, one incarnation after another, on a real network, the host's clock and
- * a store in a folder. `greenwave node` uses this, and so does a node inside another program. Its
- * lamps are passed in, or are those of the intersection's lamp driver.
+ * Runs a node on this host with a real network, the host's clock and a store on disk, and restarts
+ * it as a new incarnation when necessary. Used by `greenwave node` and by applications that embed a
+ * node. Unless the caller provides lamps, the node connects to the intersection's lamp driver.
  */
 
 import { type Clock, realClock } from '../actors/bus/clock.ts';
@@ -34,86 +34,112 @@ import { hasStore, StoreInUseError } from './store/level-store.ts';
 import { noteOperators } from './store/operator-key-pin.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
-/** What a node on this host needs. Defaults are those of `greenwave node`. */
+/** Options for {@link runNode}. The defaults match those of `greenwave node`. */
 export interface RunNodeOptions extends KeyOptions {
+  /** The district that the node belongs to. */
   readonly district: District;
-  /** Which node of the district this is. */
+  /** The node's id, which must appear in the district. */
   readonly id: string;
   /**
-   * The IPv4 address of the interface to use; 127.0.0.1 by default. Any other needs a `keyFile`, or
-   * `insecure`.
+   * The IPv4 address of the network interface to use. Defaults to 127.0.0.1. A non-loopback address
+   * requires `keyFile` or `insecure`.
    */
   readonly interface?: string;
-  /** How many routers multicast may pass, plus one; 1 by default. */
+  /**
+   * The multicast time to live: the number of routers that a packet may cross, plus one. Defaults
+   * to 1.
+   */
   readonly ttl?: number;
-  /** The first TCP port to try; the district's by default. */
+  /** The first TCP port to try. Defaults to the district's `discovery.tcpPort`. */
   readonly tcpPort?: number;
   /**
-   * The folder of the node's store. Without one the node forgets everything with its process, and
-   * returns as another voter.
+   * The directory of the node's store. If omitted, the node loses its state when the process exits,
+   * and rejoins as a new voter.
    */
   readonly data?: string;
   /**
-   * How the lamps are reached: by default through the lamp driver at the intersection's own socket
-   * (`runLamps`, or `greenwave lamps`), which the node retries until it is there.
+   * Connects the node to its lamps. By default, the node connects to the lamp driver (`runLamps` or
+   * `greenwave lamps`) on the intersection's socket, and retries until the driver is available.
    */
   readonly lamps?: OpenLamps;
   /**
-   * How the sensors are reached: by default at the socket beside the lamp driver's, if there is
-   * one.
+   * Connects the node to its sensors. By default, the node uses the intersection's sensor socket,
+   * if it exists.
    */
   readonly sensors?: OpenSensors;
-  /** Receives the journal, line by line. */
+  /** Called with each journal line. */
   readonly journal?: (line: JournalLine) => void;
-  /** Whether the journal includes the contents of messages. */
+  /** If true, the journal includes message payloads. */
   readonly hasContents?: boolean;
-  /** Called with each incarnation before it starts, so that you can watch it. */
+  /** Called before each incarnation starts, so that you can subscribe to its events. */
   readonly began?: (node: GreenwaveNode, store: Store) => void;
-  /** Called when the node has ended by itself. Its lamps end in red; call `stop` all the same. */
+  /**
+   * Called when the node exits without a call to `stop`. Its lamps end at red. You must still call
+   * `stop` to release the node's resources.
+   */
   readonly ended: (end: End) => void;
-  /** The host's clock by default. */
+  /** The node's clock. Defaults to the host's clock. */
   readonly clock?: Clock;
   /** Wraps the transport of each incarnation. */
   readonly through?: (transport: Transport) => Transport;
-  /** The URL of an inspector, which receives all statecharts. */
+  /** The WebSocket URL of an inspector to which the node streams its statecharts. */
   readonly inspect?: string;
   /** @deprecated Has no effect: a node always runs on XState's own interpreter. */
   readonly reference?: boolean;
 }
 
-/**
- * Why a node ended by itself: it failed; another node answers under its id; a store, a network or a
- * key cannot be used.
- */
+/** Describes why a node exited without being stopped. */
 export interface End {
+  /**
+   * - `failed`: the node failed.
+   * - `duplicate`: another node is using the same id.
+   * - `refused`: the store, the network or a key cannot be used.
+   */
   readonly why: 'failed' | 'duplicate' | 'refused';
+  /** A human-readable explanation. */
   readonly reason: string;
 }
 
-/** A running node, one incarnation after another. */
+/** A handle to a node that {@link runNode} started. It stays valid across incarnations. */
 export interface RunningNode {
   /**
-   * The present incarnation. The next one begins when the node leaves its cluster for another, and
-   * when others know a later incarnation of it.
+   * Returns the current incarnation. Do not cache the result: a new incarnation starts when the
+   * node's cluster merges into another, or when peers have seen a newer incarnation.
    */
   now(): GreenwaveNode;
   /**
-   * Leaves the district, hands leadership over and lets the lamps end in red; resolves when that is
-   * done.
+   * Stops the node gracefully: hands over leadership, leaves the district and lets the lamps end at
+   * red. Resolves when the node has stopped.
    */
   stop(): Promise<void>;
 }
 
 /**
- * Starts a node. Throws a `ConfigError` when the district does not name it, and an `OperatorError`
- * when its interface, store or keys cannot be used; then nothing was started.
+ * Starts a node on this host, as `greenwave node` does. The node restarts within the process when
+ * its cluster merges into another or its incarnation is superseded. If this function throws,
+ * nothing was started.
+ *
+ * @param options The district, the node's id and the host's settings.
+ * @returns A handle for accessing and stopping the node.
+ * @throws `ConfigError` if the district does not contain the node.
+ * @throws `OperatorError` if the interface, the store or the keys cannot be used.
+ * @example
+ * ```ts
+ * const running = await runNode({
+ *   district: readDistrict('district.json'),
+ *   id: 'n1',
+ *   data: 'data/n1',
+ *   ended: ({ reason }) => console.error(reason),
+ * });
+ * process.once('SIGTERM', () => void running.stop());
+ * ```
  */
 export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => {
   const { district, id, journal = () => {}, ended } = options;
   const { interface: address = '127.0.0.1' } = options;
   const intersection = intersectionOf(district, id);
   if (!intersection) {
-    const message = `no intersection of ${district.name} names ${id} as its node`;
+    const message = `${id} is not a node of any intersection in ${district.name}`;
     throw new ConfigError([{ path: ['id'], message }]);
   }
   const fault = addressFault(address);
@@ -126,7 +152,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const keyring = keyringOf(district.name, address, options);
   const open = storesIn(options.data, trouble);
   const store = await open();
-  // Where no store could be opened, which was reported, there is none to recover.
+  // Pin the operator key only if a store exists. Otherwise the failure has already been reported,
+  // and there is nothing to recover.
   if (options.data !== undefined && hasStore(options.data)) {
     noteOperators(options.data, keyring, trouble);
   }
@@ -171,14 +198,15 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     began?.(node, opened);
     current = node;
     if (options.data !== undefined && opened.isVolatile) {
-      node.alarms.raise('storeFailed', `keeps nothing in ${options.data}`);
+      node.alarms.raise('storeFailed', `cannot persist its state in ${options.data}`);
     }
     return node;
   };
   const failed = (error: unknown) => {
     const cause = error instanceof Error ? error.message : String(error);
-    const reason = `${id} cannot begin its next life: ${cause}`;
-    // Our own store was closed for it. Who has opened it meanwhile runs in our place.
+    const reason = `${id} cannot start its next incarnation: ${cause}`;
+    // The store was closed for the restart. A process that has opened it since is a duplicate of
+    // this node.
     if (error instanceof StoreInUseError) return ended({ why: 'duplicate', reason });
     ended({ why: error instanceof OperatorError ? 'refused' : 'failed', reason });
   };
@@ -202,7 +230,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   };
 };
 
-/** Reads a changed key file while the node runs, and reports it. */
+/** Reloads the key file when it changes while the node is running, and reports the result. */
 const followKeys = (
   keyring: Keyring | undefined,
   { keyFile }: KeyOptions,

@@ -1,11 +1,13 @@
 /**
  * The socket between the sensors of an intersection and its nodes.
  *
- * The program that reads the sensors listens at a socket of each intersection and sends every
- * connected node one line of readings per step. This socket is separate from the lamp driver, whose
- * safety must not depend on traffic data, and it works for nodes that `greenwave up` did not start.
- * An intersection may have no sensors, or they may start later or return, so a node retries now and
- * then.
+ * The process that reads the sensors listens on one socket per intersection, and sends each
+ * connected node one line of readings per step. The socket is separate from the lamp driver, whose
+ * safety must not depend on traffic data. It also works for nodes that were not started by
+ * `greenwave up`.
+ *
+ * An intersection may have no sensors, or they may start late or restart, so nodes retry the
+ * connection periodically.
  */
 import { connect, createServer, type Socket } from 'node:net';
 import type { OpenSensors } from '../actors/sensors.ts';
@@ -17,16 +19,16 @@ import type { District } from '../protocol/district/whole-district.ts';
 import { schemaCheck } from '../protocol/schema-check.ts';
 import { OperatorError } from './files/operator-error.ts';
 
-/** The pause between two attempts. In milliseconds. */
+/** Delay between connection attempts. */
 const AGAIN_MS = 2000;
-/** The longest line: one step of one intersection. In bytes. */
+/** Maximum length of a line, which holds the readings of one intersection for one step. */
 const LINE_BYTES_MAX = 1_000_000;
 
 const isRead = schemaCheck(readSchema);
 
 /**
- * The sensors at a socket. `refused` is called once for each connection that sends something else
- * than readings.
+ * Connects a node to the sensors at the socket `path`. `report` is called at most once per
+ * connection, on the first malformed reading.
  */
 export const sensorsAt =
   (path: string, refused: (reason: string) => void): OpenSensors =>
@@ -44,7 +46,7 @@ export const sensorsAt =
           if (read && !isClosed) hear(read);
           else if (!read && !hasRefused) {
             hasRefused = true;
-            refused('the sensors say what is no reading');
+            refused('malformed sensor reading');
           }
         },
         LINE_BYTES_MAX,
@@ -73,7 +75,7 @@ const readIn = (line: string) => {
   }
 };
 
-/** Unread bytes at which a slow node begins to miss steps. */
+/** Maximum number of bytes buffered for a slow node. Further readings for that node are dropped. */
 const WAITING_BYTES_MAX = 1_000_000;
 
 export class SensorSockets {
@@ -82,13 +84,13 @@ export class SensorSockets {
   readonly #nodes = new Map<string, Set<Socket>>();
   readonly #closes: (() => void)[] = [];
 
-  /** `report` receives what an operator should know. */
+  /** `report` receives warnings for the operator. */
   constructor(district: District, report: (message: string) => void) {
     this.#district = district;
     this.#report = report;
   }
 
-  /** Listens at every intersection. */
+  /** Opens the sensor socket of every intersection. */
   async open(): Promise<void> {
     try {
       await this.#listen();
@@ -104,7 +106,7 @@ export class SensorSockets {
       const server = createServer((socket) => {
         nodes.add(socket);
         socket.on('close', () => nodes.delete(socket));
-        // An error is followed by a close, and nodes send nothing here.
+        // Errors need no handling, because `close` follows. Nodes send no data on this socket.
         socket.on('error', () => {});
         socket.resume();
       });
@@ -125,7 +127,7 @@ export class SensorSockets {
     }
   }
 
-  /** Sends the nodes of an intersection the readings of one step. */
+  /** Sends the readings of one step to all nodes of an intersection. */
   tell = (intersection: string, read: Read): void => {
     const nodes = this.#nodes.get(intersection);
     if (!nodes?.size) return;

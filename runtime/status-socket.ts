@@ -1,38 +1,42 @@
 /**
- * The socket at which a node tells its status to `greenwave metrics` on the same host: whoever
- * connects gets one line, and the connection ends. Nothing is read from it, so it commands nothing.
+ * The socket on which a node serves its status to `greenwave metrics` on the same host. Each client
+ * receives one line, and the connection is then closed. Input is discarded, so the socket cannot be
+ * used to control the node.
  *
- * The node computes the line when somebody connects, and never waits for the reader: what is not
- * read soon is dropped with its connection.
+ * The status is computed on connection. The node never blocks on a client: a client that does not
+ * read in time is disconnected.
  */
 import { createServer, type Socket } from 'node:net';
 import { isAnswered, makeSocketFolder } from '../cabinet/address.ts';
 import { KeptSocket } from '../cabinet/kept-socket.ts';
 import type { NodeStatus } from '../protocol/host-status.ts';
 
-/** Readers at once. Each may hold the memory of one line. */
+/** Maximum number of concurrent clients. Each can hold one status line in memory. */
 const READERS_MAX = 8;
-/** How long a reader may take. In milliseconds. */
+/** Timeout for a client to read the status. */
 const READ_MS_MAX = 2_000;
-/** How often the node looks whether the socket is still there. In milliseconds. */
+/** Interval at which the node checks that its socket file still exists. */
 const LOOK_MS = 60_000;
 
 export interface StatusSocketOptions {
   readonly path: string;
   readonly node: string;
   readonly status: () => NodeStatus;
-  /** Receives what an operator should know. */
+  /** Receives warnings for the operator. */
   readonly report: (message: string) => void;
 }
 
-/** Listens from soon on. A node whose status cannot be served runs all the same. */
+/**
+ * Starts listening asynchronously. If the socket cannot be opened, the node keeps running and
+ * retries.
+ */
 export const serveStatus = (options: StatusSocketOptions): { close(): void } => {
   const { path, node, status, report } = options;
   const readers = new Set<Socket>();
   const server = createServer((socket) => {
     readers.add(socket);
     socket.on('close', () => readers.delete(socket));
-    // An error is followed by a close.
+    // Errors need no handling, because `close` follows.
     socket.on('error', () => {});
     socket.setTimeout(READ_MS_MAX, () => socket.destroy());
     socket.resume();
@@ -48,14 +52,14 @@ export const serveStatus = (options: StatusSocketOptions): { close(): void } => 
     try {
       makeSocketFolder(path);
       const isTaken = await isAnswered(path);
-      if (isTaken) throw new Error(`another process answers at ${path}`);
+      if (isTaken) throw new Error(`another process is listening at ${path}`);
       socket = await KeptSocket.open({ server, door: { path }, served, report, lookMs: LOOK_MS });
       if (isClosed) void socket.close();
     } catch (error) {
       if (isClosed) return;
-      // The former process of this node may take a while to end.
+      // Retry, because the node's previous process may still be shutting down.
       timer = setTimeout(() => void open(), LOOK_MS).unref();
-      if (!hasReported) report(`nobody can read ${served}: ${(error as Error).message}`);
+      if (!hasReported) report(`cannot serve ${served}: ${(error as Error).message}`);
       hasReported = true;
     }
   };

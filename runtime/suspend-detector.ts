@@ -1,37 +1,39 @@
 /**
- * Detects that the host was suspended. A monotonic clock stands still during a suspension, so
- * everything timed by it is late. The host's uptime goes on (Linux: CLOCK_BOOTTIME beside
- * CLOCK_MONOTONIC), and the difference of the two shows the suspension. A timer alone would not do,
- * because it may fire after others that were due.
+ * Detects that the host was suspended. The monotonic clock stops during a suspension, so everything
+ * scheduled on it runs late. The host's uptime keeps counting (on Linux, CLOCK_BOOTTIME as opposed
+ * to CLOCK_MONOTONIC), so a change in the difference between the two reveals a suspension. A
+ * periodic timer alone is not enough, because it may fire after other timers that were due.
  *
- * The process may be delayed between reading the two clocks, and the uptime has a coarse grain.
- * Each check therefore gives two bounds of the difference, and a jump is reported only when the
- * bounds of two checks do not overlap.
+ * The process can be delayed between reading the two clocks, and the uptime has a coarse
+ * resolution. Each check therefore yields a lower and an upper bound for the difference, and a jump
+ * is reported only if the intervals of two checks do not overlap.
  */
 import { uptime } from 'node:os';
 import type { DriverClock } from '../cabinet/alarm.ts';
 import type { Lateness } from '../cabinet/process-figures.ts';
 
-/** Smaller changes of the difference are not reported, but remembered, because they add up. */
+/**
+ * The threshold for reporting a clock jump. Smaller jumps accumulate until their sum exceeds it.
+ */
 export const JUMP_MS_MIN = 20;
 const LOOK_MS = 100;
-/** The possible grains of the uptime: hundredths of a second, or whole seconds. */
+/** The possible resolutions of the uptime: hundredths of a second, or whole seconds. */
 const GRAIN_MS = 10;
 const GRAIN_MS_MAX = 1000;
 
 export interface Suspension {
-  /** Checks at once. Call it before acting on the clock. */
+  /** Checks for a suspension immediately. Call it before acting on the clock's time. */
   look(): void;
   stop(): void;
 }
 
-/** Milliseconds since the host was started, including suspensions. */
+/** Returns the milliseconds since the host booted, including time spent suspended. */
 export const hostUptimeMs = (): number => uptime() * 1000;
 
 /**
- * Calls `report` with how far the clock fell behind the uptime (negative: ran ahead) as soon as a
- * check finds it: every tenth of a second, and at each `look`. `lateness` notes how late these
- * checks are.
+ * Checks for a suspension every 100 ms and on each call to `look`. Calls `report` with the time by
+ * which the clock fell behind the uptime (negative if it ran ahead). `lateness` records how late
+ * the periodic checks run.
  */
 export const watchSuspension = (
   clock: DriverClock,
@@ -45,7 +47,8 @@ export const watchSuspension = (
     const byMs = jumpOf(known, now);
     if (byMs === 0) known = narrowed(known, now);
     if (Math.abs(byMs) <= JUMP_MS_MIN) return;
-    // Stored before it is reported, because the receiver checks the clock again.
+    // Update the baseline before reporting, because the callback reads the clock and triggers
+    // another check.
     known = now;
     report(byMs);
   };
@@ -62,7 +65,7 @@ export const watchSuspension = (
   return { look, stop: () => clock.clearTimeout(timer) };
 };
 
-/** Bounds of the uptime minus the clock. */
+/** Lower and upper bounds for the uptime minus the monotonic clock. */
 interface Difference {
   readonly leastMs: number;
   readonly mostMs: number;
@@ -76,7 +79,10 @@ const differenceOf = (clock: DriverClock, uptimeMs: () => number): Difference =>
   return { leastMs: upMs - afterMs, mostMs: upMs + grainMs - beforeMs };
 };
 
-/** The least by which the difference grew. */
+/**
+ * Returns the smallest change of the difference that is consistent with both measurements, or 0 if
+ * they overlap.
+ */
 const jumpOf = (before: Difference, now: Difference): number => {
   if (now.leastMs > before.mostMs) return now.leastMs - before.mostMs;
   return Math.min(0, now.mostMs - before.leastMs);

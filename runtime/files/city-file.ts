@@ -1,9 +1,9 @@
-/** Reads the file of a whole city. It is apart from that of districts, which every node loads. */
+/** Reads a city file. This module is separate from `district-file.ts`, which every node loads. */
 import { checkCity } from '../../protocol/district/check-city.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { parseFile, problemsError } from './district-file.ts';
 
-/** Throws one `OperatorError` that lists the problems. */
+/** Reads and validates a city file. Throws a single `OperatorError` that lists all problems. */
 export const readCity = (file: string): DistrictFile => {
   const { value, list } = parseFile(file, 'city');
   const result = checkCity(value);

@@ -1,6 +1,6 @@
 /**
- * Reads a district file and reports everything that is wrong with it, with line and column, before
- * anything starts.
+ * Reads and validates a district file. All problems are reported with line and column before
+ * anything is started.
  */
 
 import { readFileSync, statSync } from 'node:fs';
@@ -19,39 +19,43 @@ import { installed } from './installation.ts';
 import { MissingFileError, OperatorError } from './operator-error.ts';
 import { readFailure } from './system-errors.ts';
 
-/** The district that the repository ships. */
+/** The path of the example district that ships with the package. */
 export const shippedDistrict = installed('districts/arterial.json');
 
-/** The error of a file that could not be read. */
+/** Converts a file system error from reading `file` into an `OperatorError`. */
 export const unreadable = (file: string, error: unknown): OperatorError => {
   const message = readFailure(file, error);
   const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
   return isMissing ? new MissingFileError(file, message) : new OperatorError(message);
 };
 
-/** The content of a file, and how its problems are reported. */
+/** A parsed JSON file, with a formatter for its validation problems. */
 export interface Parsed {
   readonly value: unknown;
-  /** Each problem with its line and column. */
+  /** Formats each problem with its line and column in the file. */
   readonly list: (problems: readonly Problem[]) => string[];
 }
 
-/** Three times the size of a district of a thousand intersections. */
+/** Maximum file size: three times the size of a district file with 1,000 intersections. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
-/** Twice the size of a city of 20,000 intersections, and the longest text of Node.js. */
+/**
+ * Maximum size of a city file: twice the size of a city with 20,000 intersections, which is also
+ * the maximum string length in Node.js.
+ */
 const CITY_BYTES_MAX = 512 * 1024 * 1024 - 32;
 
 /**
- * Reads a JSON file, or throws one `OperatorError` that says where it is wrong. Comments and trailing
- * commas are allowed, because editors allow them in such files.
+ * Reads a JSON file. Throws an `OperatorError` with the position of the first syntax error.
+ * Comments and trailing commas are accepted, because editors allow them in configuration files.
  */
 export const parseFile = (file: string, kind: string): Parsed => {
   let bytes: Uint8Array;
   try {
     const { size } = statSync(file);
     if (size > (kind === 'city' ? CITY_BYTES_MAX : FILE_BYTES_MAX)) {
-      const remedy = kind === 'district' ? `; cut a city first: ${SPLIT}` : '';
-      throw new OperatorError(`${file} has ${size} bytes; no ${kind} file is that long${remedy}`);
+      const remedy =
+        kind === 'district' ? `; if it describes a city, split it first: ${SPLIT}` : '';
+      throw new OperatorError(`${file} is too large for a ${kind} file (${size} bytes)${remedy}`);
     }
     bytes = readFileSync(file);
   } catch (error) {
@@ -61,13 +65,13 @@ export const parseFile = (file: string, kind: string): Parsed => {
   return parseBytes(file, bytes, kind);
 };
 
-/** The same for a file that was read already. */
+/** Like `parseFile`, for file contents that have already been read. */
 export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parsed => {
   const text = textIn(file, bytes);
-  // A tree with all places takes ten times as long and as much memory as the content.
+  // Try `JSON.parse` first: a syntax tree with positions takes ten times the time and memory.
   const plain = plainJson(text);
   const isLong = text.length > FILE_BYTES_MAX;
-  if (isLong && 'mistake' in plain) {
+  if (isLong && !('value' in plain)) {
     throw new OperatorError(`${file} is not valid JSON: ${plain.mistake}`);
   }
   const tree = 'value' in plain ? undefined : treeIn(file, text, kind);
@@ -85,7 +89,9 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parse
   };
 };
 
-/** The value of a text without comments and trailing commas. */
+/**
+ * Parses strict JSON, without comments or trailing commas. Returns the value or an error message.
+ */
 const plainJson = (text: string): { readonly value: unknown } | { readonly mistake: string } => {
   try {
     return { value: JSON.parse(text) };
@@ -94,14 +100,14 @@ const plainJson = (text: string): { readonly value: unknown } | { readonly mista
   }
 };
 
-/** Throws `OperatorError` where the text is not valid. */
+/** Parses the text into a syntax tree. Throws an `OperatorError` for the first syntax error. */
 const treeIn = (file: string, text: string, kind: string): Node => {
   const errors: ParseError[] = [];
   const tree = treeOf(file, text, errors);
   if (errors.length === 0 && tree) return tree;
   const [first] = errors;
   if (text.trim() === '' || !first)
-    throw new OperatorError(`${file} is no ${kind} file: it is empty`);
+    throw new OperatorError(`${file} is not a ${kind} file: it is empty`);
   const place = `${file}:${linesOf(text).place(first.offset)}`;
   throw new OperatorError(`${place} is not valid JSON: ${syntaxText(first, text)}`);
 };
@@ -115,8 +121,8 @@ const textIn = (file: string, bytes: Uint8Array): string => {
 };
 
 /**
- * The value of a part of the file. `getNodeValue` of the parser would let a key `__proto__` change a
- * prototype.
+ * Converts a syntax tree node to its value. The parser's own `getNodeValue` is not used, because it
+ * allows prototype pollution through a `__proto__` key.
  */
 const contentOf = ({ type, children = [], value }: Node): unknown => {
   if (type === 'array') return children.map(contentOf);
@@ -127,64 +133,72 @@ const contentOf = ({ type, children = [], value }: Node): unknown => {
   return Object.fromEntries(entries);
 };
 
-/** Messages for a missing token, by error code of the parser. */
+/** Messages for missing tokens, keyed by the parser's error code. */
 const MISSING_TOKEN: Readonly<Record<string, string>> = {
   ValueExpected: 'a value is missing',
-  PropertyNameExpected: 'a name in double quotes is missing',
+  PropertyNameExpected: 'a property name in double quotes is missing',
   ColonExpected: 'a colon is missing',
   CommaExpected: 'a comma is missing',
   CloseBraceExpected: '"}" is missing',
   CloseBracketExpected: '"]" is missing',
 };
 
-/** Messages for other syntax errors, by error code of the parser. */
+/** Messages for all other syntax errors, keyed by the parser's error code. */
 const SYNTAX: Readonly<Record<string, string>> = {
-  EndOfFileExpected: 'something follows after the end',
-  InvalidSymbol: 'text must be in double quotes',
-  UnexpectedEndOfComment: 'the comment has no end',
-  UnexpectedEndOfString: 'the text has no closing quote',
+  EndOfFileExpected: 'unexpected text after the end of the JSON value',
+  InvalidSymbol: 'strings must be in double quotes',
+  UnexpectedEndOfComment: 'unterminated comment',
+  UnexpectedEndOfString: 'unterminated string',
 };
 
-/** What word processors and people write for the signs of JSON. */
+/**
+ * Characters that are commonly typed or pasted in place of JSON punctuation, with their messages.
+ */
 const MISTYPED: readonly (readonly [RegExp, string])[] = [
-  [/^[“”„«»‟]/, 'the quotes are typographic; use "'],
+  [/^[“”„«»‟]/, 'typographic quotes are not allowed; use "'],
+  [/^```/, 'the file contains Markdown code fences; remove the lines that begin with ```'],
+  [/^['‘’‚`]/, 'strings must be in double quotes, not single quotes'],
   [
-    /^```/,
-    'the lines that begin with ``` are marks of the text from which this was copied; remove them',
+    /^[\u00a0\u2000-\u200b\u202f\u3000\ufeff]/,
+    'non-ASCII whitespace character; replace it with a normal space',
   ],
-  [/^['‘’‚`]/, 'text must be in double quotes, not in single ones'],
-  [/^[\u00a0\u2000-\u200b\u202f\u3000\ufeff]/, 'there is a space of another kind; type it anew'],
 ];
 
-/** What is wrong with the text, and before what. Only punctuation is quoted, never a secret. */
+/**
+ * Describes a syntax error. The message quotes only punctuation from the file, so it cannot leak a
+ * secret.
+ */
 const syntaxText = ({ error, offset }: ParseError, text: string): string => {
   const mistyped = MISTYPED.find(([sign]) => sign.test(text.slice(offset)));
   if (mistyped) return mistyped[1];
   if (/\d,$/.test(text.slice(0, offset)) && /^\d/.test(text.slice(offset))) {
-    return 'numbers have a decimal point, not a comma';
+    return 'numbers must use a decimal point, not a comma';
   }
   const code = printParseErrorCode(error);
   const what = MISSING_TOKEN[code];
-  if (what === undefined) return SYNTAX[code] ?? `there is a mistake (${code})`;
+  if (what === undefined) return SYNTAX[code] ?? `syntax error (${code})`;
   const next = text.slice(offset).trimStart()[0];
   if (next === undefined) return `${what} before the end of the file`;
   return /[[\]{}:,]/.test(next) ? `${what} before "${next}"` : what;
 };
 
-/** Parsers are recursive, so nesting has a limit. */
+/**
+ * Runs the parser. It is recursive, so very deep nesting overflows the stack, which is reported as
+ * an `OperatorError`.
+ */
 const treeOf = (file: string, text: string, errors: ParseError[]): Node | undefined => {
   try {
     return parseTree(text, errors, { allowTrailingComma: true });
   } catch (error) {
-    if (error instanceof RangeError) throw new OperatorError(`${file} is nested far too deeply`);
+    if (error instanceof RangeError) throw new OperatorError(`${file} is nested too deeply`);
     throw error;
   }
 };
 
-/** More lines than this nobody reads at once. */
+/** Maximum number of problems that one error message lists, to keep it readable. */
 const PROBLEMS_SHOWN_MAX = 40;
 
-/** One error that lists the problems of a file. */
+/** Creates a single error that lists the problems of a file. */
 export const problemsError = (file: string, list: readonly string[], end: string) => {
   const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
   const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
@@ -192,7 +206,20 @@ export const problemsError = (file: string, list: readonly string[], end: string
   return new OperatorError(`${file} has ${count}; ${end}:\n${[...shown, ...more].join('\n')}`);
 };
 
-/** Returns the checked district, or throws one `OperatorError` that lists the problems. */
+/**
+ * Reads and validates a district file. The file is JSON, and may contain comments and trailing
+ * commas.
+ *
+ * @param file The path of the district file.
+ * @returns The validated district, with defaults applied.
+ * @throws {@link OperatorError} if the file cannot be read or is invalid. The message lists the
+ * problems with their lines and columns.
+ * @example
+ * ```ts
+ * const district = readDistrict('district.json');
+ * console.log(district.intersections.map(({ id }) => id));
+ * ```
+ */
 export const readDistrict = (file: string): District => {
   const { value, list } = parseFile(file, 'district');
   const result = checkDistrict(value);
@@ -200,7 +227,7 @@ export const readDistrict = (file: string): District => {
   throw problemsError(file, list(result.problems), 'nothing was done');
 };
 
-/** The node at `path`, or its closest ancestor in the file. */
+/** Returns the syntax tree node at `path`, or its closest ancestor that exists in the file. */
 const nearest = (tree: Node, path: readonly (string | number)[]): Node => {
   for (let length = path.length; length > 0; length--) {
     const found = findNodeAtLocation(tree, path.slice(0, length));

@@ -1,13 +1,16 @@
 /**
- * Formats a district file for people: whatever fits on one line stands on one line. A table of
- * conflicts then reads as a table, and a difference between two versions shows what changed.
+ * Pretty-prints a district file. Any value that fits on one line is printed on one line, so a
+ * conflict table reads as a table and diffs between versions stay readable.
  */
 const LINE_MAX = 100;
 
-/** JSON, indented by two spaces, with a final line feed. */
+/** Formats a district as JSON, with two-space indentation and a trailing newline. */
 export const districtText = (district: object): string => [...districtPieces(district)].join('');
 
-/** The same in pieces: the text of a whole city would be longer than a string may be. */
+/**
+ * Yields the formatted district in chunks, because a city file can exceed the maximum string
+ * length.
+ */
 export function* districtPieces(district: object): Generator<string> {
   let before = '{';
   for (const [key, value] of present(district)) {
@@ -28,7 +31,10 @@ export function* districtPieces(district: object): Generator<string> {
   yield '\n}\n';
 }
 
-/** `taken`: the number of characters already on the first line after its indentation. */
+/**
+ * Formats a value on one or more lines. `usedColumns` is the number of characters that precede the
+ * value on its first line, excluding the indentation.
+ */
 const lines = (value: unknown, indent: string, taken: number): string => {
   const room = LINE_MAX - indent.length - taken;
   const flat = flatText(value, room);
@@ -45,7 +51,7 @@ const lines = (value: unknown, indent: string, taken: number): string => {
   return `{\n${entries.join(',\n')}\n${indent}}`;
 };
 
-/** On one line. Lists and objects that do not fit into the room are not written to their end. */
+/** Formats a value on a single line. Stops early once an array or object exceeds `width`. */
 const flatText = (value: unknown, room: number): string => {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   const isList = Array.isArray(value);

@@ -1,9 +1,9 @@
-/** Reads a file that an option names. */
+/** Reads a file whose path is given in an option. */
 import { readFileSync } from 'node:fs';
 import { OperatorError } from './operator-error.ts';
 import { causeOf } from './system-errors.ts';
 
-/** The content of the file. Throws an `OperatorError` that names it. */
+/** Returns the contents of a file. Throws an `OperatorError` with the path if it cannot be read. */
 export const contentOf = (file: string): Buffer => {
   try {
     return readFileSync(file);

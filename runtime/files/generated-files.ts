@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { OperatorError } from './operator-error.ts';
 
-/** The contents of files, by path. */
+/** File contents, keyed by path. */
 export type GeneratedFiles = ReadonlyMap<string, string>;
 
 export const writeFiles = (files: GeneratedFiles): void => {
@@ -15,7 +15,7 @@ export const assertUpToDate = (files: GeneratedFiles, remedy: string): void => {
   if (stale.length > 0) throw new OperatorError(`not up to date: ${stale.join(', ')}; ${remedy}`);
 };
 
-/** Returns an empty string if the file cannot be read. */
+/** Reads a text file. Returns an empty string if the file cannot be read. */
 export const readOrEmpty = (file: string): string => {
   try {
     return readFileSync(file, 'utf8');

@@ -1,4 +1,4 @@
-/** Locates the files that ship with Greenwave, both from the sources and from the built package. */
+/** Locates the files that ship with Greenwave, in both the source tree and the built package. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

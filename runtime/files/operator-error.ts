@@ -1,13 +1,25 @@
-/** Mistakes of operators. They are told from faults of the program by their class. */
+/** Error classes for problems that the user can fix. The class distinguishes them from bugs. */
 
 /**
- * A mistake of the operator. `message` is ready to print, and the program ends with exit code 2.
+ * An error that the user can fix, such as an invalid file, an unusable key or a socket that is
+ * already in use. `message` is suitable for printing without a stack trace. The command line exits
+ * with code 2 on this error.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   readDistrict('district.json');
+ * } catch (error) {
+ *   if (!(error instanceof OperatorError)) throw error;
+ *   console.error(error.message);
+ * }
+ * ```
  */
 export class OperatorError extends Error {
   override readonly name: string = 'OperatorError';
 }
 
-/** The operator named a file that is not there. */
+/** Thrown when a file specified by the operator does not exist. */
 export class MissingFileError extends OperatorError {
   readonly file: string;
 

@@ -24,7 +24,7 @@ const messageSchema = Type.Union(
   { title: 'Greenwave message' },
 );
 
-/** File name and text of every published schema. */
+/** Returns the text of every published schema, keyed by file name. */
 export const schemaFiles = (): Map<string, string> => {
   const schemas: Record<string, object> = {
     district: districtSchema,
@@ -32,7 +32,7 @@ export const schemaFiles = (): Map<string, string> => {
     message: messageSchema,
     journal: journalSchema,
     'lamp-line': Type.Union([lampLine.fromNodeSchema, lampLine.fromDriverSchema], {
-      title: 'Line between a node and a lamp driver',
+      title: 'Line protocol between a node and a lamp driver',
     }),
   };
   const dialect = { $schema: 'https://json-schema.org/draft/2020-12/schema' };

@@ -1,6 +1,7 @@
 /**
- * The default folder of a district's latches. Driver and operator derive the same one, and it
- * survives a reboot. Districts with other discovery addresses have their own.
+ * Returns the default directory for a district's latch files. The lamp driver and operator commands
+ * derive the same path, and the directory survives a reboot. Districts with different discovery
+ * addresses get different directories.
  */
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Says in words why the host refused a file, a folder or a port: the place, the cause and, where it
- * is not plain, the remedy.
+ * Converts system errors for files, directories and ports into readable messages. A message gives
+ * the path or port, the cause and, if it is not obvious, the remedy.
  */
 import {
   accessSync,
@@ -17,51 +17,51 @@ import { dirname } from 'node:path';
 const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EPERM: 'permission denied',
-  EEXIST: 'a file is in its place',
-  EISDIR: 'it is a folder',
-  ERR_FS_EISDIR: 'a folder is in its place',
-  ELOOP: 'its links lead in a circle',
-  EMFILE: 'too many files are open',
+  EEXIST: 'a file already exists at this path',
+  EISDIR: 'it is a directory',
+  ERR_FS_EISDIR: 'a directory already exists at this path',
+  ELOOP: 'too many levels of symbolic links',
+  EMFILE: 'too many open files',
   ENAMETOOLONG: 'the name is too long',
-  ENOENT: 'there is no such folder',
+  ENOENT: 'no such directory',
   ENOSPC: 'the disk is full',
-  ENOTDIR: 'a part of the path is no folder',
+  ENOTDIR: 'a component of the path is not a directory',
   EROFS: 'the file system is read-only',
-  Z_BUF_ERROR: 'it is compressed, and cut off',
-  Z_DATA_ERROR: 'it is compressed, and damaged',
+  Z_BUF_ERROR: 'the compressed data is truncated',
+  Z_DATA_ERROR: 'the compressed data is corrupt',
 };
 
 const PORT_CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'is reserved for root',
-  EADDRINUSE: 'is taken',
+  EADDRINUSE: 'is already in use',
 };
 
-/** Why the host refused something, in words. */
+/** Returns a readable description of the cause of a system error. */
 export const causeOf = (error: unknown): string => {
   const { code, message } = error as NodeJS.ErrnoException;
   return CAUSES[code ?? ''] ?? code ?? message;
 };
 
-/** Why a file could not be read. */
+/** Formats the message for a file that could not be read. */
 export const readFailure = (file: string, error: unknown): string => {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'ENOENT') return `there is no file ${file}`;
-  if (code === 'EISDIR') return `${file} is a folder, not a file`;
+  if (code === 'ENOENT') return `${file} does not exist`;
+  if (code === 'EISDIR') return `${file} is a directory, not a file`;
   return `${file} cannot be read: ${causeOf(error)}`;
 };
 
-/** Why a file or folder could not be written. */
+/** Formats the message for a file or directory that could not be written. */
 export const writeFailure = (file: string, error: unknown): string =>
   `${file} cannot be written: ${causeOf(error)}`;
 
 /**
- * What went wrong, if the host refused a place that the operator named: a file or folder to write,
- * or a port to listen on. Undefined for all other errors.
+ * Formats the message for a system error on a file, directory or listening port that the operator
+ * specified. Returns undefined for all other errors.
  */
 export const placeFailure = (error: unknown): string | undefined => {
   const { code, syscall, path, port } = error as NodeJS.ErrnoException & { port?: number };
   if (syscall === 'listen' && port !== undefined) {
-    return `port ${port} ${PORT_CAUSES[code ?? ''] ?? `cannot be used (${code})`}; name another`;
+    return `port ${port} ${PORT_CAUSES[code ?? ''] ?? `cannot be used (${code})`}; choose another port`;
   }
   if (path === undefined || CAUSES[code ?? ''] === undefined) return undefined;
   return ['scandir', 'read', 'stat', 'lstat'].includes(syscall ?? '')
@@ -70,8 +70,8 @@ export const placeFailure = (error: unknown): string | undefined => {
 };
 
 /**
- * Makes a folder and those above it. Node's own recursion never ends where a file system has no
- * room for folders, such as /proc.
+ * Creates a directory and its parents. The `recursive` option of Node.js is not used, because it
+ * loops forever on file systems that do not allow new directories, such as /proc.
  */
 export const makeFolder = (folder: string, mode?: number): void => {
   if (existsSync(folder)) return;
@@ -79,14 +79,14 @@ export const makeFolder = (folder: string, mode?: number): void => {
   try {
     mkdirSync(folder, { mode });
   } catch (error) {
-    // Another process may have made it since.
+    // Another process may have created the directory in the meantime.
     if (!existsSync(folder)) throw error;
   }
 };
 
 /**
- * Makes a folder for results, and throws if no file can be written there. Commands call it before
- * they begin long work, whose result would be lost.
+ * Creates an output directory, and throws if it is not writable. Commands call this before
+ * long-running work, so that the result is not lost at the end.
  */
 export const makeWritableFolder = (folder: string, mode?: number): void => {
   makeFolder(folder, mode);
@@ -94,8 +94,8 @@ export const makeWritableFolder = (folder: string, mode?: number): void => {
 };
 
 /**
- * The same for what is written only in an emergency: returns why it could not be, for a warning at
- * the start.
+ * Like `makeWritableFolder`, but returns an error message instead of throwing. Used to warn at
+ * startup about directories that are written only after a failure.
  */
 export const folderTrouble = (folder: string, mode?: number): string | undefined => {
   try {
@@ -106,10 +106,10 @@ export const folderTrouble = (folder: string, mode?: number): string | undefined
   }
 };
 
-/** The same for a single file, which is left as it is. */
+/** Throws if a file is not writable. An existing file is left unchanged. */
 export const assertWritableFile = (file: string): void => {
   const found = statSync(file, { throwIfNoEntry: false });
-  // Whoever reads a pipe would take this for its end.
+  // Do not open a named pipe: its reader would see the close as end of file.
   if (found?.isFIFO()) return;
   closeSync(openSync(file, 'a'));
   if (!found) rmSync(file);

@@ -7,7 +7,9 @@ import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import { EncodingError, InputDecoder } from '../../protocol/input-text.ts';
 
-/** A file is too long or cannot be decoded. The message is printed after the file name. */
+/**
+ * Thrown when a file is too long or cannot be decoded. The message is printed after the file name.
+ */
 export class TextFileError extends Error {
   override readonly name = 'TextFileError';
 }
@@ -21,9 +23,7 @@ export async function* streamText(file: string, charactersMax: number): AsyncGen
       const text = decoder.write(bytes);
       length += text.length;
       if (length > charactersMax) {
-        throw new TextFileError(
-          `it has more than ${charactersMax} characters, and is read no further`,
-        );
+        throw new TextFileError(`the file exceeds the limit of ${charactersMax} characters`);
       }
       yield text;
     }

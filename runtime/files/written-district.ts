@@ -1,4 +1,4 @@
-/** Writes district files, piece by piece: that of a city is longer than a text may be. */
+/** Writes district files in chunks, because a city file can exceed the maximum string length. */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import type { DistrictFile } from '../../protocol/district/district.ts';
@@ -7,10 +7,10 @@ import { installed } from './installation.ts';
 import { OperatorError } from './operator-error.ts';
 import { writeFailure } from './system-errors.ts';
 
-/** So many characters are written at once. */
+/** Number of characters to buffer before each write. */
 const CHARACTERS = 1_000_000;
 
-/** Throws `OperatorError` when the host refuses the file. */
+/** Writes a district file. Throws an `OperatorError` if the file cannot be written. */
 export const writeDistrict = (file: string, district: DistrictFile): void =>
   writing(file, () => {
     const target = openSync(file, 'w');
@@ -28,7 +28,9 @@ export const writeDistrict = (file: string, district: DistrictFile): void =>
     }
   });
 
-/** Does something to a file of the operator, who learns why if it fails. */
+/**
+ * Runs `write`, and converts any failure into an `OperatorError` that gives the path and the cause.
+ */
 export const writing = (file: string, act: () => void): void => {
   try {
     act();
@@ -37,7 +39,7 @@ export const writing = (file: string, act: () => void): void => {
   }
 };
 
-/** The relative path from a written file to the installed schema, for editors. */
+/** Returns the path of the installed district schema relative to `file`, for use by editors. */
 export const schemaFrom = (file: string): string => {
   const schema = installed('protocol/schema/district.json');
   return relative(dirname(resolve(file)), schema).replaceAll('\\', '/');

@@ -1,10 +1,10 @@
-/** The pages that watch a stream. One that does not keep up is disconnected. */
+/** Tracks the WebSocket clients that subscribe to a stream, and disconnects slow clients. */
 import type { WebSocket } from 'ws';
 
-/** How much may wait for one page before it is disconnected. In bytes. */
+/** Maximum number of bytes buffered for a client before it is disconnected. */
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const PAGES_MAX = 16;
-/** WebSocket close codes (RFC 6455, section 7.4.1): policy violation; try again later. */
+/** WebSocket close codes (RFC 6455, section 7.4.1): "policy violation" and "try again later". */
 export const BROKEN_RULE = 1008;
 const LATER = 1013;
 
@@ -15,18 +15,20 @@ export class ConnectedPages {
     return this.#pages.size;
   }
 
-  /** Whether there is room for one more. If not, the page is told so. */
+  /**
+   * Returns true if another client can be accepted. Otherwise closes the connection with a reason.
+   */
   admits(page: WebSocket): boolean {
     if (this.#pages.size < PAGES_MAX) return true;
-    page.close(LATER, `${PAGES_MAX} pages watch already`);
+    page.close(LATER, `too many clients: ${PAGES_MAX} are already connected`);
     return false;
   }
 
-  /** From now on the page gets what all pages get. */
+  /** Subscribes a client to all further broadcasts. */
   add(page: WebSocket): void {
     this.#pages.add(page);
     page.on('close', () => this.#pages.delete(page));
-    // An `error` event is followed by `close`.
+    // No handling is needed, because an `error` event is always followed by `close`.
     page.on('error', () => {});
   }
 
@@ -37,7 +39,8 @@ export class ConnectedPages {
   send(page: WebSocket, text: string): void {
     if (page.bufferedAmount <= WAITING_BYTES_MAX) page.send(text);
     else {
-      // A close frame with a reason would not reach it either.
+      // Terminate without a close frame, because the client is not reading and would not receive
+      // it.
       page.terminate();
       this.#pages.delete(page);
     }

@@ -1,12 +1,12 @@
 /**
- * What the HTTP servers on this host have in common. Any web page can send requests to them. So they
- * check by which name they are asked, slow requests are ended, and even an error response cannot be
- * framed or taken for another type of content.
+ * Shared hardening for the local HTTP servers. Any web page can send requests to them, so they
+ * validate the `Host` header and time out slow requests. Even error responses carry headers that
+ * prevent framing and MIME sniffing.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** How long a client may take to send its request. In milliseconds. */
+/** Maximum time for a client to send its request. */
 const REQUEST_MS_MAX = 5_000;
 
 export const requestTimeouts = {
@@ -24,8 +24,8 @@ const HEADERS = {
 };
 
 /**
- * Listens at the first free port of `tries` from `first` on, and returns it; undefined when all are
- * taken.
+ * Listens on the first free port among `tries` consecutive ports starting at `first`. Returns the
+ * port, or undefined if all are in use.
  */
 export const listenFrom = async (
   server: Server,
@@ -47,18 +47,18 @@ export const listenFrom = async (
 };
 
 /**
- * Why a request is rejected, with its status code; undefined when it may be answered. `hosts` are the
- * names of this server: a page of another site, whose name leads here, asks by its own.
+ * Returns the status code and reason for rejecting a request, or undefined if it is acceptable.
+ * `hosts` lists the valid `Host` headers of this server, which prevents DNS rebinding attacks.
  */
 export const rejectionOf = (
   { method, headers: { host = '' } }: IncomingMessage,
   hosts: readonly string[],
-): readonly [code: number, why: string] | undefined => {
-  if (!hosts.includes(host)) return [403, 'asked for by another name'];
-  return method === 'GET' || method === 'HEAD' ? undefined : [405, 'only GET'];
+): readonly [code: number, reason: string] | undefined => {
+  if (!hosts.includes(host)) return [403, 'invalid Host header'];
+  return method === 'GET' || method === 'HEAD' ? undefined : [405, 'only GET and HEAD are allowed'];
 };
 
-/** Answers with text. Node leaves the text out where only the headers were asked for. */
+/** Sends a text response. Node.js omits the body for a HEAD request. */
 export const answerText = (
   response: ServerResponse,
   code: number,
@@ -71,7 +71,7 @@ export const answerText = (
 export const refuse = (response: ServerResponse, code: number, why: string): void =>
   answerText(response, code, `${why}\n`);
 
-/** Rejects a WebSocket. */
+/** Rejects a WebSocket upgrade request with status 403. */
 export const refuseUpgrade = (socket: Duplex, why: string): void => {
   const lines = Object.entries({ connection: 'close', ...HEADERS }).map(
     ([name, value]) => `${name}: ${value}\r\n`,

@@ -9,21 +9,22 @@ import { OperatorError } from '../files/operator-error.ts';
 import { TextFileError } from '../files/text-stream.ts';
 import type { Import, Warning } from './imported-district.ts';
 
-/** Describes something that an import changed or omitted. */
+/** A warning about something that an import changed or omitted. */
 export interface ImportWarning {
   /** The affected part of the input, such as the id of a traffic light. */
   readonly location: string;
-  /** A description for people. Its wording may change between releases. */
+  /** A human-readable description. The wording may change between releases. */
   readonly message: string;
 }
 
-/** The result of importing a file. */
+/** The result of importing a file: a district and the warnings about it. */
 export interface ImportResult {
   /**
    * The validated content of a district file. If it has more intersections than one district
    * allows, it describes a city, which `greenwave split` divides into districts.
    */
   readonly district: DistrictFile;
+  /** Everything that the import changed or omitted. */
   readonly warnings: readonly ImportWarning[];
 }
 
@@ -35,7 +36,7 @@ export const defaultDistrictName = (file: string): string =>
     .replace(/(\.sumocfg|\.csv|\.osm(\.gz)?|(\.net)?(\.xml)?(\.gz)?)$/i, '')
     .slice(0, NAME_LENGTH_MAX) || 'district';
 
-/** Whether a file has too many intersections to run as one district. */
+/** Returns true if a file has too many intersections to run as one district. */
 export const isCity = ({ intersections }: DistrictFile): boolean =>
   intersections.length > INTERSECTIONS_MAX;
 
@@ -49,7 +50,7 @@ export const validateImport = (file: string, { district, warnings }: Import): Im
   const result = isCity(district) ? checkCity(district) : checkDistrict(district);
   if ('problems' in result) {
     const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
-    throw new OperatorError(`${file} makes no sound district:\n${list.join('\n')}`);
+    throw new OperatorError(`the district imported from ${file} is invalid:\n${list.join('\n')}`);
   }
   return { district, warnings: warnings.map(toImportWarning) };
 };

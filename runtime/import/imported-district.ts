@@ -1,8 +1,13 @@
-/** What every import makes: a district file with the usual timing, and remarks for the operator. */
+/**
+ * The common output of all importers: a district file with default timing, and a list of warnings.
+ */
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 
-/** A remark about the import, and its place in the imported file. */
+/**
+ * An import or export warning. `place` is the affected part of the file, and appears in JSON
+ * output.
+ */
 export interface Warning {
   readonly place: string;
   readonly message: string;
@@ -17,7 +22,10 @@ export interface Named {
   readonly name: string;
 }
 
-/** Builds the district file. A city gets no node count: `greenwave split` sets one per district. */
+/**
+ * Builds the district file. For a city, `expect` (the node count) is omitted, because `greenwave
+ * split` sets it for each district.
+ */
 export const importedDistrict = (
   { name }: Named,
   { intersections, links }: Required<Pick<DistrictFile, 'intersections' | 'links'>>,

@@ -1,34 +1,36 @@
 /**
- * What a lamp driver reads and writes on a disk. `io-program.ts` does it for the driver, because a disk
- * may hang.
+ * The disk operations of a lamp driver. They run in the I/O process (`io-program.ts`), because a
+ * disk can hang.
  */
 import { appendFile, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makeFolder, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 
 export type DiskJob =
-  /** Results in the reason. */
+  /** Reads a latch file. The result is the reason for the latch. */
   | { readonly kind: 'readLatch'; readonly file: string }
-  /** Without a reason, the latch is removed. */
+  /** Writes a latch file, or removes it if `reason` is omitted. */
   | { readonly kind: 'writeLatch'; readonly file: string; readonly reason?: string }
-  /** Results in the path of the report. */
+  /** Writes a crash report. The result is its path. */
   | {
       readonly kind: 'report';
       readonly folder: string;
       readonly name: string;
       readonly text: string;
     }
-  /** Adds text to a file. One that would grow beyond `bytesMax` becomes FILE.old first. */
+  /**
+   * Appends text to a file. If the file would exceed `bytesMax`, it is first renamed to FILE.old.
+   */
   | {
       readonly kind: 'append';
       readonly file: string;
       readonly text: string;
       readonly bytesMax: number;
     }
-  /** Results in a `FoundFile`, as JSON. */
+  /** Reads a file and its metadata. The result is a `FileSnapshot` encoded as JSON. */
   | { readonly kind: 'find'; readonly file: string; readonly bytesMax: number };
 
-/** A file as it was found. One that is too long is not read. */
+/** The metadata and contents of a file. `base64` is empty if the file exceeds the size limit. */
 export interface FoundFile {
   readonly isFile: boolean;
   readonly mode: number;
@@ -36,18 +38,18 @@ export interface FoundFile {
   readonly base64: string;
 }
 
-/** Reports kept in one folder; the oldest go first. */
+/** Maximum number of crash reports in a directory. The oldest reports are deleted first. */
 export const REPORTS_MAX = 20;
-/** Nobody else may enter a folder of reports. */
+/** The mode of the crash report directory: accessible to its owner only. */
 export const REPORTS_MODE = 0o700;
 
 let last: Promise<unknown> = Promise.resolve();
 let lastAppended: Promise<unknown> = Promise.resolve();
 
 /**
- * Does jobs in their order, so that a disk that hangs for a while ends up with the last latch. Only
- * `find`, which changes nothing, waits for no other job, and no latch waits for text that is added to
- * a file.
+ * Runs a disk job. Jobs run in submission order, so the most recent latch state is written last
+ * even if the disk stalls. There are two exceptions: `find` is read-only and runs immediately, and
+ * `append` has its own queue so that it never delays a latch.
  */
 export const perform = (job: DiskJob): Promise<string | undefined> => {
   if (job.kind === 'find') return find(job.file, job.bytesMax);
@@ -61,7 +63,7 @@ export const perform = (job: DiskJob): Promise<string | undefined> => {
   return result;
 };
 
-/** Resolves when all is written that was asked for, or has failed. */
+/** Resolves when all queued writes have completed or failed. */
 export const allWritten = (): Promise<unknown> => Promise.all([last, lastAppended]);
 
 const performNow = async (
@@ -75,7 +77,7 @@ const performNow = async (
 
 const storeReport = async (folder: string, name: string, text: string): Promise<string> => {
   await makeFolder(folder, REPORTS_MODE);
-  // Names begin with the time, so they sort by age.
+  // Report names begin with a timestamp, so they sort by age.
   const reports = (await readdir(folder)).filter((one) => /^crash-[0-9TZ-]+\.json$/.test(one));
   for (const one of reports.sort().slice(0, 1 - REPORTS_MAX)) {
     await rm(join(folder, one), { force: true });

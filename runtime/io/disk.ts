@@ -1,25 +1,28 @@
 /**
- * Latches, crash reports and changed files of a process that does not wait for a disk: its I/O process
- * does that, if it has one.
+ * Non-blocking disk access for latches, crash reports and file watching. The operations run in the
+ * I/O process if one has been started, and otherwise in this process.
  */
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import { type DiskJob, type FoundFile, perform } from './disk-job.ts';
 import { openedIo } from './io-process.ts';
 
-/** How long a disk may take before a latch or a report counts as not written. In milliseconds. */
+/** Time after which a latch or crash report operation is considered to have failed. */
 const ANSWER_MS_MAX = 4_000;
-/** How often a file is checked for changes. In milliseconds. */
+/** Interval at which a watched file is checked for changes. */
 const LOOK_MS = 2_000;
 
 const ask = (job: DiskJob): Promise<string | undefined> => openedIo()?.ask(job) ?? perform(job);
 
 let latest: Promise<unknown> = Promise.resolve();
 
-/** Rejects when it takes too long. What was asked for may still be done later, in its order. */
+/**
+ * Submits a disk job, and rejects on timeout. A job that timed out may still complete later, in
+ * submission order.
+ */
 const askInTime = (job: DiskJob): Promise<string | undefined> => {
   const answer = new Promise<string | undefined>((resolve, reject) => {
     const limit = setTimeout(
-      () => reject(new Error(`the disk has not answered for ${ANSWER_MS_MAX / 1000} s`)),
+      () => reject(new Error(`disk operation timed out after ${ANSWER_MS_MAX / 1000} s`)),
       ANSWER_MS_MAX,
     );
     ask(job)
@@ -30,10 +33,12 @@ const askInTime = (job: DiskJob): Promise<string | undefined> => {
   return answer;
 };
 
-/** Resolves when all latches and reports are written, or count as not written. */
+/** Resolves when all pending latch and crash report writes have completed, failed or timed out. */
 export const diskIdle = (): Promise<unknown> => latest;
 
-/** A latch in a file. If that cannot be read, it counts as latched. */
+/**
+ * Opens a latch that is persisted in a file. If the file cannot be read, the latch starts out set.
+ */
 export const diskLatch = async (file: string): Promise<Latch> => {
   const memory = memoryLatch();
   const unread = ({ message }: Error) => `${file} cannot be read: ${message}`;
@@ -50,24 +55,25 @@ export const diskLatch = async (file: string): Promise<Latch> => {
   };
 };
 
-/** Writes a crash report that only its owner can read, and returns its path. */
+/** Writes a crash report that only the file's owner can read, and returns its path. */
 export const storeReport = async (folder: string, name: string, text: string): Promise<string> =>
   (await askInTime({ kind: 'report', folder, name, text })) ?? '';
 
 /**
- * Adds text to a file, which becomes FILE.old before it grows beyond `bytesMax`. Resolves when the
- * host has taken the text, and never if the disk hangs for ever.
+ * Appends text to a file, which is rotated to FILE.old before it exceeds `bytesMax`. Resolves when
+ * the operating system has accepted the text. There is no timeout.
  */
 export const appendText = async (file: string, text: string, bytesMax: number): Promise<void> => {
   await ask({ kind: 'append', file, text, bytesMax });
 };
 
-/** What is at a path, or the code of the error. */
+/** A snapshot of a watched file, or the error code if it could not be read. */
 export type Found = FoundFile | { readonly code: string };
 
 /**
- * Calls `seen` soon, and whenever the file has another content or mode than before. A file longer than
- * `bytesMax` is not read. Returns a function that stops it.
+ * Polls a file, and calls `onChange` after the first read and whenever its contents or mode change.
+ * The contents of a file larger than `bytesMax` are not read. Returns a function that stops
+ * polling.
  */
 export const watchFile = (
   file: string,

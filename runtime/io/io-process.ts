@@ -1,13 +1,14 @@
 /**
- * Reading and writing by a process that must never wait, such as a lamp driver. A write to a terminal
- * whose output is paused (Ctrl-S, selected text) does not return, nor does one to a full pipe that
- * another process has set to blocking: Node.js does so with standard output whenever it starts a child
- * that inherits it. A disk may hang as well. So a process of its own reads and writes
- * (`io-program.ts`), and is reached through sockets that do not block. It is one for all purposes,
- * because the computer in a cabinet has little memory.
+ * Performs I/O for a process that must never block, such as a lamp driver. A write blocks if the
+ * terminal is paused (by Ctrl-S or a text selection), or if a pipe is full and another process has
+ * set it to blocking mode. Node.js does that to standard output whenever it spawns a child that
+ * inherits it. A disk can hang as well. All I/O is therefore delegated to a child process
+ * (`io-program.ts`) over non-blocking sockets. A single child handles all kinds of I/O, because
+ * cabinet computers have little memory.
  *
- * Rejected: threads and asynchronous calls, because `process.exit` waits for those that hang;
- * non-blocking writes to the terminal itself, because the mode belongs to all processes that share it.
+ * Rejected alternatives: threads and asynchronous calls, because `process.exit` waits for those
+ * that hang; and non-blocking writes to the terminal itself, because the blocking mode is shared by
+ * all processes that use the terminal.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -16,7 +17,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { DiskJob } from './disk-job.ts';
 
-/** The pause before an I/O process that ended is replaced. In milliseconds. */
+/** Delay before restarting an I/O process that has exited. */
 const PAUSE_MS = 1_000;
 
 const PROGRAM = fileURLToPath(new URL('./io-program.js', import.meta.url));
@@ -24,16 +25,16 @@ const PROGRAM = fileURLToPath(new URL('./io-program.js', import.meta.url));
 /** The file descriptors of the I/O process. */
 const [OUT, ERR, JOBS] = [0, 3, 4] as const;
 
-/** Takes text without waiting. */
+/** An output stream whose `write` never blocks. */
 export interface Outlet {
-  /** How much of it waits, in bytes: infinite while nothing can be taken. */
+  /** Number of buffered bytes. Infinite while the I/O process is not running. */
   readonly writableLength: number;
-  /** How often text that was taken may have been lost. */
+  /** Number of times the I/O process has exited. Each exit may have lost buffered text. */
   readonly breaks: number;
   write(text: string): void;
 }
 
-/** The answer to a job, as a line of JSON. */
+/** The response to a disk job, sent as one line of JSON. */
 export interface Answer {
   readonly id: number;
   readonly result?: string | undefined;
@@ -45,7 +46,10 @@ interface OpenJob {
   readonly answered: (answer: Answer) => void;
 }
 
-/** What this process prints: nothing, if others write to its standard output directly. */
+/**
+ * With `inherit`, the I/O process writes this process's standard output and standard error. With
+ * `ignore`, it only runs disk jobs, and output is written directly.
+ */
 type Output = 'inherit' | 'ignore';
 
 export class IoProcess {
@@ -63,7 +67,7 @@ export class IoProcess {
     this.#start();
   }
 
-  /** Resolves or rejects when the job is done or has failed: never, if the disk hangs for ever. */
+  /** Submits a disk job, and settles when it completes or fails. There is no timeout. */
   ask(job: DiskJob): Promise<string | undefined> {
     this.#lastId += 1;
     const id = this.#lastId;
@@ -79,8 +83,8 @@ export class IoProcess {
   }
 
   /**
-   * Resolves when all is written, or after `mostMs`. The I/O process goes on with the rest for some
-   * seconds.
+   * Closes the connection to the I/O process. Resolves when all output is written, or after
+   * `timeoutMs`. The I/O process keeps writing any remaining output for a few seconds.
    */
   async end(mostMs: number): Promise<void> {
     this.#isEnding = true;
@@ -95,7 +99,7 @@ export class IoProcess {
         resolve();
       });
     });
-    // What they still hold would keep this process running.
+    // Data still buffered in the sockets would keep this process alive.
     for (const socket of sockets) socket.destroy();
     this.#child = undefined;
   }
@@ -103,15 +107,16 @@ export class IoProcess {
   #start(): void {
     const child = spawn(process.execPath, [PROGRAM, `${process.pid}`], {
       stdio: ['pipe', this.output, this.output, 'pipe', 'pipe'],
-      // Ctrl-C and Ctrl-Z are for this process alone.
+      // Ctrl-C and Ctrl-Z must not reach the I/O process.
       detached: true,
-      // It connects to nobody, and reading certificates would be most of its start.
+      // The I/O process opens no network connections, and loading certificates would dominate its
+      // startup time.
       env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '', UV_THREADPOOL_SIZE: '5' },
     });
     this.#child = child;
     child.unref();
     for (const socket of socketsOf(child)) {
-      socket.on('error', () => {}); // The child's end follows.
+      socket.on('error', () => {}); // Handled by the child's `exit` event.
       socket.unref();
     }
     child.once('exit', () => this.#replace(child));
@@ -151,7 +156,9 @@ export class IoProcess {
   }
 }
 
-/** It has none if it could not be started. */
+/**
+ * Returns the socket for a file descriptor of the child, or undefined if the child failed to start.
+ */
 const socketOf = (child: ChildProcess | undefined, fd: number): Socket | undefined =>
   (child?.stdio[fd] ?? undefined) as Socket | undefined;
 
@@ -161,8 +168,9 @@ const socketsOf = (child: ChildProcess): Socket[] =>
 const opened: IoProcess[] = [];
 
 /**
- * Starts the I/O process of this process, unless it has one that writes this output. Returns undefined
- * where all of Greenwave is one bundled file, and the program of the I/O process is missing.
+ * Returns an I/O process that supports the given output mode, and starts one if necessary. Returns
+ * undefined if `io-program.js` is missing, which happens when Greenwave is bundled into a single
+ * file.
  */
 export const openIo = (output: Output): IoProcess | undefined => {
   if (!existsSync(PROGRAM)) return undefined;
@@ -173,5 +181,5 @@ export const openIo = (output: Output): IoProcess | undefined => {
   return io;
 };
 
-/** The I/O process for a disk, if one was started. */
+/** Returns the I/O process that runs disk jobs, if one has been started. */
 export const openedIo = (): IoProcess | undefined => opened[0];

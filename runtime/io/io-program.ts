@@ -1,18 +1,18 @@
 /**
- * A program that reads and writes for another process, so that this one waits for no terminal, reader
- * or disk (`io-process.ts` starts it). It copies its standard input to standard output, and its file
- * descriptor 3 to standard error. From file descriptor 4 it takes jobs for a disk, one a line, and
- * answers them there.
+ * The I/O process. It performs I/O on behalf of its parent, so that the parent never blocks on a
+ * terminal, a pipe or a disk. `io-process.ts` starts it. It copies its standard input to standard
+ * output, and file descriptor 3 to standard error. It reads disk jobs from file descriptor 4, one
+ * per line, and writes the responses to the same descriptor.
  *
- * Of the five threads that Node.js has here for files, a terminal, a reader and a disk can hold up one
- * each, a disk with a key file another, and one with an event log the last: nothing waits for anything
- * else.
+ * The thread pool has five threads, one for each operation that can hang: writing to a terminal, to
+ * a pipe, to a disk, reading a key file and appending to an event log. A hung operation therefore
+ * never delays the others.
  *
- * Output that fails is tried again until it succeeds: a disk that was full has room again, and the
- * next reader may open a named pipe. Nothing is dropped here. What cannot be written stays with the
- * other process, which has the limit and counts.
+ * A failed write is retried until it succeeds, because a full disk may regain space and a named
+ * pipe may get a new reader. This process never drops output. Unwritten output stays buffered in
+ * the parent, which enforces the buffer limit and counts dropped lines.
  *
- * It has few imports, because each lamp driver starts it.
+ * Imports are kept to a minimum, because every lamp driver starts this process.
  */
 import { write } from 'node:fs';
 import { Socket } from 'node:net';
@@ -23,9 +23,9 @@ import { promisify } from 'node:util';
 import { allWritten, type DiskJob, perform } from './disk-job.ts';
 import type { Answer } from './io-process.ts';
 
-/** After so long a failed write is tried again. In milliseconds. */
+/** Delay before a failed write is retried. */
 const AGAIN_MS = 50;
-/** How long it goes on after the other process has ended. In milliseconds. */
+/** Maximum time that this process keeps running after its parent has exited. */
 const ALONE_MS_MAX = 5_000;
 const LOOK_MS = 250;
 const NEWLINE = 10;
@@ -36,7 +36,7 @@ const isAlone = () => process.ppid !== owner;
 const writeAll = async (to: number, bytes: Buffer): Promise<void> => {
   for (let at = 0; at < bytes.length; ) {
     try {
-      // In a thread: a write to a paused terminal does not return.
+      // Write from the thread pool, because a write to a paused terminal blocks.
       const { bytesWritten } = await promisify(write)(to, bytes, at);
       at += bytesWritten;
     } catch (error) {
@@ -47,8 +47,8 @@ const writeAll = async (to: number, bytes: Buffer): Promise<void> => {
 };
 
 /**
- * Only a terminal gets parts of lines at once. Elsewhere lines are written whole, so that whoever
- * kills this process does not leave a half.
+ * Copies one file descriptor to another. Partial lines are forwarded only to a terminal. All other
+ * outputs receive whole lines, so that killing this process never leaves a truncated line.
  */
 const copy = async (from: number, to: number): Promise<void> => {
   const isTerminal = isatty(to);
@@ -68,10 +68,12 @@ const answerTo = (id: number, job: DiskJob): Promise<Answer> =>
     ({ message, code }) => ({ id, error: { message, code } }),
   );
 
-/** Resolves when the other process has ended, and all that it wanted to write is written. */
+/**
+ * Serves disk jobs. Resolves when the parent has disconnected and all its writes have completed.
+ */
 const doJobs = async (fd: number): Promise<void> => {
   const socket = new Socket({ fd });
-  socket.on('error', () => {}); // The other process has ended.
+  socket.on('error', () => {}); // An error means that the parent process has exited.
   createInterface({ input: socket }).on('line', async (line) => {
     const { id, job } = JSON.parse(line) as { id: number; job: DiskJob };
     socket.write(`${JSON.stringify(await answerTo(id, job))}\n`);
@@ -80,11 +82,11 @@ const doJobs = async (fd: number): Promise<void> => {
   await allWritten();
 };
 
-// A service manager stops all processes of a service at once, but the other process still has
-// something to say.
+// Ignore stop signals. A service manager signals all processes of a service at once, but the parent
+// still produces output while it shuts down.
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => {});
 
-/** An ordinary exit would wait for what hangs. */
+/** Exits through SIGKILL, because a normal exit would wait for hung I/O. */
 const end = () => process.kill(process.pid, 'SIGKILL');
 
 let aloneMs = 0;

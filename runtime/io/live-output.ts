@@ -1,7 +1,7 @@
 /**
- * The output of live processes: lamp drivers, nodes and whoever watches them. They never wait for a
- * reader, a terminal or a disk. What is not taken in time is dropped, and its number is printed as
- * soon as there is room again.
+ * Non-blocking output for long-running processes: lamp drivers, nodes and monitoring commands.
+ * These processes never block on a pipe, a terminal or a disk. Lines that are not consumed in time
+ * are dropped, and the number of dropped lines is printed as soon as the buffer has space again.
  */
 import { fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
@@ -9,14 +9,14 @@ import { isatty } from 'node:tty';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type IoProcess, type Outlet, openIo } from './io-process.ts';
 
-/** How much output may wait for a slow reader. Beyond it, lines are dropped. In bytes. */
+/** Maximum number of bytes buffered for a slow reader. Further lines are dropped. */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 
 let log: IoProcess | undefined;
 
 /**
- * From now on this process writes to its standard output and standard error through its I/O
- * process only. That includes the warnings of Node.js, which it would write without regard to a reader.
+ * Routes all further standard output and standard error through the I/O process. This includes
+ * Node.js warnings, which would otherwise be written with a blocking call.
  */
 export const openLog = (): void => {
   if (log) return;
@@ -26,38 +26,38 @@ export const openLog = (): void => {
   process.on('warning', ({ name, message }) => complain(`${name}: ${message}`));
 };
 
-/** How long the end of a command waits for its output at most. In milliseconds. */
+/** Maximum time that a command waits for its output to be flushed before it exits. */
 const END_MS_MAX = 2_000;
 
-/** Waits a moment for what was printed, but never long. Nothing is printed after it. */
+/** Flushes pending output, waiting at most `timeoutMs`. Nothing can be printed afterwards. */
 export const endLog = async (mostMs = END_MS_MAX): Promise<void> => log?.end(mostMs);
 
 let printError: ((line: string) => void) | undefined;
 
-/** Prints a line to standard error, for a live process without waiting. */
+/** Prints a line to standard error. Does not block once `openLog` has been called. */
 export const complain = (line: string): void => {
   if (log) printError ??= livePrinter(textNotice, log.err);
   if (printError) printError(line);
   else process.stderr.write(`${line}\n`);
 };
 
-/** Makes a line of output from what is missing. */
+/** Formats the notice that reports dropped lines. */
 type MissingNotice = (lines: string, why: string) => string;
 
-const textNotice: MissingNotice = (lines, why) => `… ${lines} are missing: ${why}`;
+const textNotice: MissingNotice = (lines, why) => `… ${lines} were dropped: ${why}`;
 
-/** The notice as a line of a journal. */
+/** Formats the notice about dropped lines as a journal line. */
 export const journalNotice =
   (node: () => string): MissingNotice =>
   (lines, why) => {
-    const message = `${lines} of this journal are missing: ${why}`;
+    const message = `${lines} of this journal were dropped: ${why}`;
     return JSON.stringify({ t: Date.now(), node: node(), kind: 'error', message });
   };
 
 /**
- * Prints the output of a live process without ever waiting. A reader that is too slow misses lines,
- * because keeping them would use up all memory. It gets a notice with their number as soon as it
- * reads again.
+ * Creates a function that prints lines without blocking. If the reader is too slow, lines are
+ * dropped to keep memory bounded. A notice with the number of dropped lines is printed when the
+ * reader catches up.
  */
 export const livePrinter = (
   missing: MissingNotice = textNotice,
@@ -66,17 +66,17 @@ export const livePrinter = (
   let lost = 0;
   let { breaks } = outlet;
   return (line) => {
-    // After a loss, printing resumes only when half of the buffer is free, so that losses do not
-    // alternate with single lines.
+    // After dropping lines, resume only when half of the buffer is free, so that the output does
+    // not alternate between notices and single lines.
     const most = lost === 0 ? WAITING_BYTES_MAX : WAITING_BYTES_MAX / 2;
     if (outlet.writableLength > most) {
       lost += 1;
       return;
     }
     if (outlet.breaks > breaks) {
-      outlet.write(`${missing('some lines', 'the process that writes them had ended')}\n`);
+      outlet.write(`${missing('some lines', 'the I/O process exited')}\n`);
     }
-    if (lost > 0) outlet.write(`${missing(`${lost} lines`, 'they were not read in time')}\n`);
+    if (lost > 0) outlet.write(`${missing(`${lost} lines`, 'the reader was too slow')}\n`);
     lost = 0;
     breaks = outlet.breaks;
     outlet.write(`${line}\n`);
@@ -86,16 +86,25 @@ export const livePrinter = (
 let printText: ((line: string) => void) | undefined;
 
 /**
- * Prints a line to standard output and returns at once, even if a terminal is paused or nobody reads.
- * `console.log` would wait, and stop a lamp driver. Lines that are not taken in time are dropped and
- * counted.
+ * Prints a line to standard output without blocking, even if the terminal is paused or the pipe is
+ * not being read. Use it in a lamp driver instead of `console.log`, which can block and freeze the
+ * lamps. If the reader is too slow, lines are dropped and a notice reports how many.
+ *
+ * @param line The text to print, without a trailing newline.
+ * @example
+ * ```ts
+ * await runLamps({ district, report: ({ message }) => printLine(message) });
+ * ```
  */
 export const printLine = (line: string): void => {
   printText ??= livePrinter();
   printText(line);
 };
 
-/** Prints journal lines of a live process as JSON, and drops lines for slow readers. */
+/**
+ * Creates a function that prints journal lines as JSON without blocking. Lines are dropped if the
+ * reader is too slow.
+ */
 export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
   let node = '';
   const print = livePrinter(journalNotice(() => node));
@@ -105,19 +114,27 @@ export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
   };
 };
 
-/** Standard output, by the I/O process unless a write to it returns at once anyway. */
+/**
+ * Returns a sink for standard output. It uses the I/O process unless direct writes cannot block.
+ */
 const standardOutlet = (): Outlet => {
   if (![1, 2].every(isPrompt)) openLog();
   return log?.out ?? directOutlet();
 };
 
-/** Whether Node.js does not block when it writes there: a socket, or a device that is no terminal. */
+/**
+ * Returns true if Node.js never blocks when writing to `fd`, which holds for sockets and for
+ * character devices other than terminals.
+ */
 const isPrompt = (fd: number): boolean => {
   const stat = fstatSync(fd);
   return stat.isSocket() || (stat.isCharacterDevice() && !isatty(fd));
 };
 
-/** Ends with its reader: from then on it takes everything, and drops it. */
+/**
+ * Creates a sink that writes directly to standard output, and discards all text once the reader has
+ * closed the stream.
+ */
 const directOutlet = (): Outlet => {
   const { stdout } = process;
   let isRead = true;
@@ -135,7 +152,7 @@ const directOutlet = (): Outlet => {
   };
 };
 
-/** A terminal that is redrawn in place. */
+/** A non-blocking terminal stream for output that is redrawn in place. */
 export class Screen extends Writable {
   readonly isTTY = true;
   readonly #outlet = standardOutlet();
@@ -148,7 +165,10 @@ export class Screen extends Writable {
     return process.stdout.rows;
   }
 
-  /** Whether it takes what is drawn now. While its output is paused, draw nothing. */
+  /**
+   * True if all earlier output has been written. Skip drawing while this is false, for example
+   * while the terminal is paused.
+   */
   get isReady(): boolean {
     return this.#outlet.writableLength === 0;
   }

@@ -1,4 +1,4 @@
-/** Standard output, stop signals and child processes, for every command. */
+/** Standard output, stop signals and child processes, shared by all commands. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,8 +7,8 @@ import { installed } from '../files/installation.ts';
 import { onSupervisorLost } from './supervised.ts';
 
 /**
- * Prints lines until the reader closes the stream. After that lines are dropped, and the process
- * goes on.
+ * Creates a function that prints lines to standard output. After the reader closes the stream,
+ * lines are discarded and the process keeps running.
  */
 export const printer = (): ((line: string) => void) => {
   let isRead = true;
@@ -20,15 +20,15 @@ export const printer = (): ((line: string) => void) => {
   };
 };
 
-/** Prints journal lines as JSON. */
+/** Creates a function that prints journal lines as JSON. */
 export const jsonPrinter = (): ((line: JournalLine) => void) => {
   const print = printer();
   return (line) => print(JSON.stringify(line));
 };
 
 /**
- * Calls `stop` at the first SIGINT, SIGTERM or SIGHUP, or when the `greenwave up` that started this
- * process is gone. A second signal ends the process at once.
+ * Calls `stop` on the first SIGINT, SIGTERM or SIGHUP, or when the `greenwave up` process that
+ * started this process exits. A second signal exits immediately.
  */
 export const onStopSignal = (stop: () => void): void => {
   let isStopping = false;
@@ -42,14 +42,14 @@ export const onStopSignal = (stop: () => void): void => {
 };
 
 /**
- * Resolves at the first of these signals. To be called before anything is printed that makes
- * somebody send one: until then it would kill the process.
+ * Resolves on the first stop signal. Call it before printing anything that may prompt a user to
+ * send a signal, because a signal without a handler kills the process.
  */
 export const stopSignal = (): Promise<void> => new Promise((resolve) => onStopSignal(resolve));
 
 const program = installed('dist/bin/greenwave.js');
 
-/** Starts another `greenwave` command in its own process. `flags` are options of Node. */
+/** Spawns another `greenwave` command in a child process. `flags` are Node.js options. */
 export const startGreenwave = (
   args: readonly string[],
   options: Parameters<typeof spawn>[2],
@@ -57,8 +57,8 @@ export const startGreenwave = (
 ): ChildProcess => spawn(process.execPath, [...flags, program, ...args], options);
 
 /**
- * Runs this command again in a process with these flags of Node, which cannot be changed later, and
- * returns its exit code. Returns undefined if this process already has them.
+ * Reruns the current command in a child process with the given Node.js flags, which can only be set
+ * at startup, and returns its exit code. Returns undefined if this process already has the flags.
  */
 export const rerunWith = async (flags: readonly string[]): Promise<number | undefined> => {
   if (flags.every((flag) => process.execArgv.includes(flag))) return undefined;

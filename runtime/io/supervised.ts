@@ -1,18 +1,24 @@
 /**
- * Ties processes to the `greenwave up` that started them: nodes begin at its word, and all end when
- * it is gone. A killed process cannot stop its children, but its channel to them closes, whatever
- * ended it. Processes that somebody else started with such a channel, as process managers do, begin
- * at once and outlive it.
+ * Ties child processes to the `greenwave up` process that started them: nodes wait for its start
+ * message, and all children exit when it does. A killed supervisor cannot stop its children, but
+ * its IPC channels close however it exits. A process that has an IPC channel to another parent,
+ * such as a process manager, starts immediately and keeps running when that parent exits.
  */
 import type { ChildProcess } from 'node:child_process';
 
 const MARK = 'GREENWAVE_SUPERVISED';
 const RELEASE = 'begin';
 
-/** The environment of a process that ends with this one. It needs a channel (`ipc`), too. */
+/**
+ * Returns the environment for a child process that must exit together with this process. The child
+ * also needs an IPC channel (`ipc`).
+ */
 export const supervisedEnvironment = (): NodeJS.ProcessEnv => ({ ...process.env, [MARK]: '1' });
 
-/** Calls `lost` when the `greenwave up` that started this process is gone, if there was one. */
+/**
+ * Calls `onLost` when the supervising `greenwave up` process exits. Does nothing if this process is
+ * not supervised.
+ */
 export const onSupervisorLost = (lost: () => void): void => {
   if (process.env[MARK] === undefined) return;
   if (!process.connected) {
@@ -20,25 +26,29 @@ export const onSupervisorLost = (lost: () => void): void => {
     return;
   }
   process.once('disconnect', lost);
-  // The channel must not keep the process alive.
+  // The IPC channel must not keep the process alive.
   process.channel?.unref();
 };
 
-/** Lets a child begin that waits in `isReleased`. One that has ended meanwhile needs no word. */
+/**
+ * Sends the start message to a child that is waiting in `waitForRelease`. Does nothing if the child
+ * has already exited.
+ */
 export const releaseChild = (child: ChildProcess | undefined): void => {
   if (child?.connected) child.send(RELEASE, () => {});
 };
 
 /**
- * Waits until `greenwave up` lets this process begin, if that has started it. Returns false if
- * `stopped` resolves before. Others get the messages that came so far only if they listen already.
+ * Waits for the start message from `greenwave up`, if this process is supervised. Returns false if
+ * `stopped` resolves first. IPC messages that arrive in the meantime reach only the listeners that
+ * are already registered.
  */
 export const isReleased = async (stopped: Promise<unknown>): Promise<boolean> => {
   if (process.env[MARK] === undefined) return true;
   const released = new Promise<boolean>((resolve) => {
     process.on('message', (word) => word === RELEASE && resolve(true));
   });
-  // Nothing else keeps the process alive yet.
+  // Reference the IPC channel while waiting, because nothing else keeps the process alive yet.
   process.channel?.ref();
   const answer = await Promise.race([stopped.then(() => false), released]);
   process.channel?.unref();

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { startGreenwave } from './process-io.ts';
 
 export interface WorkerOptions {
-  /** The largest number of processes that run at the same time. */
+  /** Maximum number of concurrent processes. */
   readonly jobs: number;
   /** Node.js flags for each process. */
   readonly flags?: readonly string[];

@@ -1,4 +1,7 @@
-/** Creates a district's key files: for nodes, for operators, and with limited permissions. */
+/**
+ * Creates a district's key files: the node key file, the operator key file and limited operator
+ * keys.
+ */
 
 import { existsSync } from 'node:fs';
 import { join, parse } from 'node:path';
@@ -22,12 +25,12 @@ export interface CreatedKeys {
   readonly key: string;
 }
 
-/** Creates the key file of the nodes and, with `withOperator`, that of the operators. */
+/** Creates the node key file and, if `withOperator` is true, the operator key file. */
 export const makeKeys = (file: string, withOperator: boolean): CreatedKeys => {
   const district = [newDistrictKey('seal')];
   const key = district[0]?.id ?? '';
   if (!withOperator) {
-    createKeyFile(file, { about: 'Of nodes, and of whoever may command.', district });
+    createKeyFile(file, { about: 'Key file for nodes and operators.', district });
     return { files: [file], key };
   }
   const { public: verifies, private: signs } = newOperatorKey();
@@ -36,29 +39,32 @@ export const makeKeys = (file: string, withOperator: boolean): CreatedKeys => {
     if (existsSync(one)) throw takenError(one);
   }
   createKeyFile(operatorFile, {
-    about: 'Of operators; no node needs it.',
+    about: 'Operator key file. Nodes do not need it.',
     district,
     operator: { public: verifies, private: signs },
   });
-  createKeyFile(file, { about: 'Of nodes.', district, operator: { public: verifies } });
+  createKeyFile(file, { about: 'Node key file.', district, operator: { public: verifies } });
   return { files: [file, operatorFile], key };
 };
 
-/** `town.key` gives `town.operator.key`. */
+/** Derives the path of the operator key file: `town.key` becomes `town.operator.key`. */
 export const operatorFileOf = (file: string): string => {
   const { dir, name, ext } = parse(file);
   return join(dir, `${name}.operator${ext}`);
 };
 
-/** Creates the file. No intersections mean all. */
+/**
+ * Creates a key file that is limited to the given commands and intersections. An empty
+ * `intersections` list allows all intersections.
+ */
 export const makeLimitedKey = (
   operators: string,
   file: string,
   { commands, intersections }: { commands: LimitedCommand[]; intersections: string[] },
 ): OperatorLimits => {
   if (intersections.length > LIMITED_INTERSECTIONS_MAX) {
-    const most = `at most ${LIMITED_INTERSECTIONS_MAX} intersections can be named`;
-    throw new OperatorError(`${most}: make several keys, or one for all`);
+    const most = `a key can be limited to at most ${LIMITED_INTERSECTIONS_MAX} intersections`;
+    throw new OperatorError(`${most}: create several keys, or one key for all intersections`);
   }
   const limits = { commands, ...(intersections.length > 0 && { intersections }) };
   createKeyFile(file, limitedKeyFile(readKeyFile(operators), limits));

@@ -1,7 +1,9 @@
 /**
- * Key files: the secret of a district, or two during a rotation, and the operators' key pair.
- * Errors name every mistake but never a secret. A file that others may read is rejected, and new
- * files are never readable by others.
+ * Reads and writes key files. A key file holds a district's shared secret (two during a rotation)
+ * and the operator key pair.
+ *
+ * Error messages list every problem but never contain a secret. A file that other users can access
+ * is rejected, and new files are accessible to their owner only.
  */
 import {
   createPrivateKey,
@@ -39,9 +41,9 @@ import { writeFailure } from '../files/system-errors.ts';
 import type { Found } from '../io/disk.ts';
 import type { FoundFile } from '../io/disk-job.ts';
 
-/** Far more than a key file needs. */
+/** Maximum size of a key file. Real key files are far smaller. */
 export const FILE_BYTES_MAX = 16_384;
-/** Readable and writable by the owner only. */
+/** The mode of new key files: readable and writable by the owner only. */
 const MODE = 0o600;
 const OTHERS = 0o077;
 
@@ -71,55 +73,57 @@ const fileSchema = Type.Object(
   },
   { additionalProperties: false },
 );
-/** The content of a key file. */
+/** The contents of a key file. */
 export type KeyFile = Static<typeof fileSchema>;
 export type DistrictKey = Static<typeof keySchema>;
 type Operator = NonNullable<KeyFile['operator']>;
 
 const check = schemaCheck(fileSchema);
 
-/** Creates a new secret for a district. */
+/** Generates a new shared secret for a district. */
 export const newDistrictKey = (use: DistrictKey['use']): DistrictKey => {
   const bytes = randomBytes(SECRET_BYTES);
   return { id: keyIdOf(bytes), use, secret: bytes.toString('base64url') };
 };
 
-/** Creates a new key pair for operators. */
+/** Generates a new Ed25519 operator key pair. */
 export const newOperatorKey = (): { readonly public: string; readonly private: string } => {
   const { x = '', d = '' } = generateKeyPairSync('ed25519').privateKey.export({ format: 'jwk' });
   return { public: x, private: d };
 };
 
 /**
- * The content of a key file whose owner can order within these limits and not beyond. Throws an
- * `OperatorError` unless `from` is the operators' file.
+ * Builds a key file whose holder can issue commands only within `limits`. Throws an `OperatorError`
+ * unless `from` is the unrestricted operator key file.
  */
 export const limitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile => {
   const { operator, district } = from;
   if (operator?.private === undefined || operator.grant !== undefined) {
     throw new OperatorError(
-      'only the operators’ own key can limit others: name their file (mostly NAME.operator.key)',
+      'a limited key can only be created from the unrestricted operator key: ' +
+        'specify that file (usually NAME.operator.key)',
     );
   }
   const { public: key, private: signs } = newOperatorKey();
   const grant = newGrant(privateOf(operator.private), { key, limits });
   return {
-    about: 'Of whoever may order some things only; no node needs it.',
+    about: 'Limited operator key file. Nodes do not need it.',
     district,
     operator: { public: operator.public, private: signs, grant },
   };
 };
 
 /**
- * Returns the content of the file, or throws one `OperatorError` with everything that is wrong. The
- * file `-` is standard input, by which an operator's key reaches a command that runs as another user.
+ * Reads and validates a key file. Throws a single `OperatorError` that lists all problems. The name
+ * `-` reads standard input, which lets an operator pass a key to a command that runs as another
+ * user.
  */
 export const readKeyFile = (name: string): KeyFile => {
   const file = name === '-' ? 'standard input' : name;
   return keysIn(file, bytesOf(name, file));
 };
 
-/** The same for a file that another process has found. */
+/** Like `readKeyFile`, for a file that the I/O process has already read. */
 export const foundKeyFile = (file: string, found: Found): KeyFile => {
   if ('code' in found) throw unreadable(file, found);
   assertKeyFile(file, found);
@@ -129,11 +133,11 @@ export const foundKeyFile = (file: string, found: Found): KeyFile => {
 const keysIn = (file: string, bytes: Uint8Array): KeyFile => {
   const { value, list } = parseBytes(file, bytes, 'key');
   const problems = problemsOf(value);
-  if (problems.length > 0) throw problemsError(file, list(problems), 'no key was taken from it');
+  if (problems.length > 0) throw problemsError(file, list(problems), 'no keys were loaded');
   return value as KeyFile;
 };
 
-/** The keys of a file, for a keyring. */
+/** Converts the contents of a key file to the key set of a keyring. */
 export const keySetOf = ({ district, operator }: KeyFile): KeySet => {
   return {
     district: district.map(({ secret: text, use }) => ({
@@ -164,32 +168,39 @@ const bytesOf = (name: string, file: string): Uint8Array => {
 };
 
 const bytesIn = (fd: number, file: string): Uint8Array => {
-  // Checks the opened file, not another one that has taken its name since.
+  // Check the open descriptor rather than the path, because the file may have been replaced since
+  // it was opened.
   const stat = fstatSync(fd);
   const isFile = stat.isFile();
   if (fd === 0 && !isFile) {
-    if (isatty(0)) throw new OperatorError('no key came: add < FILE for --key-file -');
+    if (isatty(0))
+      throw new OperatorError(
+        '--key-file - reads the key from standard input, which is a terminal: add < FILE',
+      );
     return readFileSync(0);
   }
   assertKeyFile(file, { isFile, mode: stat.mode, size: stat.size });
   return readFileSync(fd);
 };
 
-/** Throws unless only the owner can read and write the file, and it may be a key file by its size. */
+/**
+ * Throws unless the file is a regular file, is accessible to its owner only and is within the size
+ * limit for key files.
+ */
 const assertKeyFile = (
   file: string,
   { isFile, mode, size }: Pick<FoundFile, 'isFile' | 'mode' | 'size'>,
 ): void => {
-  if (!isFile) throw new OperatorError(`${file} is no file`);
+  if (!isFile) throw new OperatorError(`${file} is not a regular file`);
   if (process.platform !== 'win32' && (mode & OTHERS) !== 0) {
     const octal = (mode & 0o777).toString(8);
     throw new OperatorError(
-      `${file} may be read or written by others (mode ${octal}); chmod 600 ${file}, and make new ` +
-        'keys if anybody may have read it',
+      `${file} is accessible to other users (mode ${octal}); run chmod 600 ${file}, and create ` +
+        'new keys if anyone else may have read it',
     );
   }
   if (size > FILE_BYTES_MAX) {
-    throw new OperatorError(`${file} has ${size} bytes, which is too long for a key file`);
+    throw new OperatorError(`${file} is too large for a key file (${size} bytes)`);
   }
 };
 
@@ -206,27 +217,30 @@ const problemsOf = (value: unknown): Problem[] => {
   const { district, operator } = value;
   const problems: Problem[] = [];
   if (district.filter(({ use }) => use === 'seal').length !== 1) {
-    problems.push({ path: ['district'], message: 'exactly one key must be for `seal`' });
+    problems.push({ path: ['district'], message: 'exactly one key must have "use": "seal"' });
   }
   for (const [place, { id, secret: text }] of district.entries()) {
     if (keyIdOf(Buffer.from(text, 'base64url')) === id) continue;
     problems.push({
       path: ['district', place, 'id'],
-      message: 'is not the name of this secret: one of the two was changed',
+      message: 'does not match the secret: either the id or the secret was modified',
     });
   }
   if (new Set(district.map(({ id }) => id)).size < district.length) {
-    problems.push({ path: ['district'], message: 'has one key twice' });
+    problems.push({ path: ['district'], message: 'contains the same key twice' });
   }
   if (operator?.private !== undefined && publicOf(operator.private) !== verifierOf(operator)) {
-    problems.push({ path: ['operator'], message: 'its two keys do not belong together' });
+    problems.push({ path: ['operator'], message: 'the public and private keys do not match' });
   }
   return problems;
 };
 
 const placeOf = (part: string): string | number => (/^\d+$/.test(part) ? Number(part) : part);
 
-/** The public key that verifies what `private` of the file signs. */
+/**
+ * Returns the public key that must match the file's private key: the operator public key or, for a
+ * limited key, the key in its grant.
+ */
 const verifierOf = ({ public: operators, grant }: Operator): string | undefined =>
   grant === undefined
     ? operators
@@ -235,9 +249,9 @@ const verifierOf = ({ public: operators, grant }: Operator): string | undefined 
 const publicKeyOf = (x: string): KeyObject =>
   createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
 
-/** Any 32 bytes are a private key of this curve. */
+/** Imports a raw Ed25519 private key. Any 32 bytes are a valid key. */
 const privateOf = (d: string): KeyObject => {
-  // The DER prefix of a private key of this curve (RFC 8410, section 7).
+  // The PKCS #8 DER prefix of an Ed25519 private key (RFC 8410, section 7).
   const head = Buffer.from('302e020100300506032b657004220420', 'hex');
   const der = Buffer.concat([head, Buffer.from(d, 'base64url')]);
   return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
@@ -247,9 +261,9 @@ const publicOf = (d: string): string | undefined =>
   createPublicKey(privateOf(d)).export({ format: 'jwk' }).x;
 
 export const takenError = (file: string): OperatorError =>
-  new OperatorError(`${file} is there already; a key is never written over another`);
+  new OperatorError(`${file} already exists; key files are never overwritten`);
 
-/** Writes a new file. Throws an `OperatorError` when it exists already. */
+/** Creates a key file. Throws an `OperatorError` if it already exists or cannot be written. */
 export const createKeyFile = (file: string, content: KeyFile): void => {
   try {
     write(file, content);
@@ -265,7 +279,10 @@ interface NewContent {
   readonly content: KeyFile;
 }
 
-/** Replaces the content of all these files, or of none if one cannot be written. */
+/**
+ * Replaces the contents of all the given key files. If one of them cannot be written, none is
+ * changed.
+ */
 export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
   const drafts: [string, string][] = [];
   let current = '';
@@ -285,7 +302,10 @@ export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
   }
 };
 
-/** A file that root replaces stays that of the user who runs the node: nobody else may read it. */
+/**
+ * Writes a new key file. When root replaces a file, the original owner is preserved, because only
+ * the owner can read it and the node runs as that user.
+ */
 const write = (file: string, content: KeyFile, owner?: Stats): void => {
   const fd = openSync(file, 'wx', MODE);
   try {

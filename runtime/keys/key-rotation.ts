@@ -20,15 +20,17 @@ export interface RotationResult {
   readonly accepts: readonly string[];
 }
 
-/** Does the next step of a rotation in all files. If one cannot be read, none is changed. */
+/**
+ * Performs the next rotation step in all key files. If any file cannot be read, none is changed.
+ */
 export const rotate = (files: readonly string[]): RotationResult => {
   const contents = files.map((file) => ({ file, content: readKeyFile(file) }));
   const [first] = contents;
-  if (!first) throw new OperatorError('no key file was named');
+  if (!first) throw new OperatorError('no key file was specified');
   for (const { file, content } of contents) {
     if (keysText(content) === keysText(first.content)) continue;
     throw new OperatorError(
-      `${file} and ${first.file} hold other keys${hasSameOperators(content, first.content) ? remedyOf(first, file) : ', of two districts'}`,
+      `${file} and ${first.file} contain different keys${hasSameOperators(content, first.content) ? remedyOf(first, file) : ' and belong to different districts'}`,
     );
   }
   assertComplete(contents);
@@ -42,8 +44,8 @@ export const rotate = (files: readonly string[]): RotationResult => {
 };
 
 /**
- * Copies the district's keys of `newest` into the other files. What operators sign with never
- * changes in a rotation, so that their file is complete again.
+ * Copies the district keys from `newest` into the other files. A rotation never changes the
+ * operator key pair, so this is enough to repair an operator key file.
  */
 export const repair = (newest: string, files: readonly string[]): void => {
   const right = readKeyFile(newest);
@@ -51,7 +53,7 @@ export const repair = (newest: string, files: readonly string[]): void => {
   const foreign = contents.find(({ content }) => !hasSameOperators(content, right));
   if (foreign) {
     throw new OperatorError(
-      `${foreign.file} has another operator’s key than ${newest}: it belongs to another district`,
+      `${foreign.file} has a different operator key from ${newest}: it belongs to another district`,
     );
   }
   const { district } = right;
@@ -60,13 +62,22 @@ export const repair = (newest: string, files: readonly string[]): void => {
   );
 };
 
-/** It is mostly the operators' file that missed a step, because nodes would have left the district. */
+/**
+ * Suggests the `key repair` command. It assumes that the operator key file missed the step, because
+ * nodes that missed one would have dropped out of the district.
+ */
 const remedyOf = (first: { file: string; content: KeyFile }, other: string): string => {
   const order = isOperators(first.content) ? [other, first.file] : [first.file, other];
-  return `: one of them missed a step. Name the one that the nodes use first: greenwave key repair ${order.join(' ')}`;
+  return (
+    ': one of them missed a rotation step. List the file that the nodes use first: ' +
+    `greenwave key repair ${order.join(' ')}`
+  );
 };
 
-/** Whether it is the operators' own file. One with limits does not keep them from being locked out. */
+/**
+ * Returns true for the unrestricted operator key file. A limited key does not count, because
+ * rotating it alone would still lock operators out.
+ */
 const isOperators = ({ operator }: KeyFile): boolean =>
   operator?.private !== undefined && operator.grant === undefined;
 
@@ -74,8 +85,8 @@ const hasSameOperators = (some: KeyFile, other: KeyFile): boolean =>
   some.operator?.public === other.operator?.public;
 
 /**
- * Throws when the operators' file is missing. It would no longer match the district's keys, and
- * operators would be locked out.
+ * Throws if the operator key file is not among the files to rotate. It would no longer match the
+ * district keys, and operators would be locked out.
  */
 const assertComplete = (contents: readonly { file: string; content: KeyFile }[]): void => {
   const operators = contents.filter(({ content }) => isOperators(content));
@@ -84,15 +95,18 @@ const assertComplete = (contents: readonly { file: string; content: KeyFile }[])
   const missing = operatorFileOf(first.file);
   const all = [...contents.map(({ file }) => file), missing].join(' ');
   throw new OperatorError(
-    `the key file of the operators (${missing}) belongs to the same district and was not named. ` +
-      `Rotate all together, or operators are locked out: greenwave key rotate ${all}`,
+    `the operator key file (${missing}) belongs to the same district but was not specified. ` +
+      `Rotate all files together, or operators will be locked out: greenwave key rotate ${all}`,
   );
 };
 
 const keysText = ({ district }: KeyFile): string =>
   JSON.stringify(district.map(({ id, use, secret }) => [id, use, secret]));
 
-/** A new key stands after the one that signs until it signs itself, and before it afterwards. */
+/**
+ * Computes the next rotation step. The new key is always listed last, so the position of the `seal`
+ * key identifies the current step.
+ */
 const nextOf = ({ district }: KeyFile): { step: 1 | 2 | 3; district: DistrictKey[] } => {
   const [former, latter] = district as [DistrictKey, DistrictKey?];
   if (!latter) return { step: 1, district: [former, newDistrictKey('accept')] };

@@ -1,37 +1,40 @@
 /**
- * The keys that a command uses: when one is needed (`--key-file`, `--insecure`), and how a changed
- * key file is read again, so that keys can be rotated while nodes run.
+ * Loads the keyring for a command. Decides whether a key is required (`--key-file`, `--insecure`),
+ * and reloads a changed key file so that keys can be rotated while nodes are running.
  */
 import { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { FILE_BYTES_MAX, foundKeyFile, keySetOf, readKeyFile } from './key-file.ts';
 
+/** Options for authenticating messages. */
 export interface KeyOptions {
+  /** The path of the district's key file, or `-` to read it from standard input. */
   readonly keyFile?: string;
+  /** Allows running without a key on a non-loopback interface. Cannot be combined with `keyFile`. */
   readonly insecure?: true;
 }
 
 /**
- * The keyring of a named file, for commands that act on this host only, where no key is needed
- * otherwise.
+ * Loads the keyring if a key file is specified. Intended for commands that act only on this host,
+ * where a key is optional.
  */
 export const namedKeyring = (district: string, { keyFile }: KeyOptions): Keyring | undefined =>
   keyFile === undefined ? undefined : new Keyring(district, keySetOf(readKeyFile(keyFile)));
 
-/** The warning for a district that runs without keys on a network with other hosts. */
+/** The warning for a district that runs without keys on a shared network. */
 export const INSECURE =
-  'WARNING: no keys (--insecure): anybody on this network can read, command and deceive the nodes';
+  'WARNING: no keys (--insecure): anyone on this network can read messages, send commands and impersonate nodes';
 
 const isLoopback = (address: string): boolean => address.startsWith('127.');
 
-/** Whether strangers on the network could take part. */
+/** Returns true if unauthenticated hosts on the network could join the district. */
 export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
   keyFile === undefined && !isLoopback(address);
 
 /**
- * The keyring for a district, or none where none is needed. Throws an `OperatorError` when one is
- * needed and missing, or when the file is wrong.
+ * Loads the keyring for a district, or returns undefined if no key is required. Throws an
+ * `OperatorError` if a required key is missing or the key file is invalid.
  */
 export const keyringOf = (
   district: string,
@@ -39,17 +42,21 @@ export const keyringOf = (
   { keyFile, insecure }: KeyOptions,
 ): Keyring | undefined => {
   if (keyFile !== undefined) {
-    if (insecure) throw new OperatorError('--key-file and --insecure exclude each other');
+    if (insecure) throw new OperatorError('--key-file and --insecure are mutually exclusive');
     return namedKeyring(district, { keyFile });
   }
   if (insecure || isLoopback(address)) return undefined;
   throw new OperatorError(
-    `on ${address} others may be, so a key is needed: make one with \`greenwave key FILE\`, give it ` +
-      'to every node of the district, and name it with --key-file; or say --insecure',
+    `a key is required because other hosts can reach ${address}: create one with ` +
+      '`greenwave key FILE`, copy it to every node of the district and pass it with --key-file; ' +
+      'or use --insecure',
   );
 };
 
-/** The same for whoever runs for long: it takes the keys of a changed file, and tells so. */
+/**
+ * Like `loadKeyring`, for long-running processes: reloads the key file when it changes, and passes
+ * the result to `report`.
+ */
 export const followedKeyring = (
   district: string,
   address: string,
@@ -61,27 +68,36 @@ export const followedKeyring = (
   return keyring;
 };
 
-/** Throws unless nodes will accept commands that this keyring signs. */
+/**
+ * Throws if the district has an operator key and this keyring cannot sign with it, because nodes
+ * would reject its commands.
+ */
 export const assertOperator = (keyring: Keyring | undefined, { keyFile }: KeyOptions): void => {
   if (!keyring?.hasOperators || keyring.isOperator) return;
   const file = keyFile === '-' ? 'standard input' : keyFile;
   throw new OperatorError(
-    `this takes the operator’s key, and ${file} is a file of nodes: name the operator’s with --key-file`,
-  );
-};
-
-/** Throws as well if the operators have limited this key: what it is for has no limits. */
-export const assertUnlimited = (keyring: Keyring | undefined, keys: KeyOptions): void => {
-  assertOperator(keyring, keys);
-  if (!keyring?.limits) return;
-  throw new OperatorError(
-    `${keys.keyFile} is only for ${keyring.limits.commands.join(', ')}: name the operators’ own key with --key-file`,
+    `this command requires the operator key, but ${file} is a node key file: ` +
+      'pass the operator key file with --key-file',
   );
 };
 
 /**
- * Takes the keys of the file, from which the keyring was made, whenever they change, and reports the
- * result to `tell`. A wrong file changes nothing. Returns a function that stops it.
+ * Like `assertOperator`, but also throws for a limited key. Used by commands that require the
+ * unrestricted operator key.
+ */
+export const assertUnlimited = (keyring: Keyring | undefined, keys: KeyOptions): void => {
+  assertOperator(keyring, keys);
+  if (!keyring?.limits) return;
+  throw new OperatorError(
+    `${keys.keyFile} is limited to ${keyring.limits.commands.join(', ')}: ` +
+      'pass the unrestricted operator key with --key-file',
+  );
+};
+
+/**
+ * Watches the key file from which `keyring` was loaded, reloads it on every change and passes the
+ * result to `report`. An invalid file leaves the keyring unchanged. Returns a function that stops
+ * watching.
  */
 export const followKeyFile = (
   keyring: Keyring,
@@ -97,10 +113,10 @@ export const followKeyFile = (
       keyring.replace(keySetOf(content));
       taken = JSON.stringify(content);
       const keys = content.district.map(({ id, use }) => `${id} (${use})`).join(', ');
-      tell(`has taken the keys of ${file}: ${keys}`);
+      tell(`reloaded the keys from ${file}: ${keys}`);
     } catch (error) {
       taken = '';
-      tell(`keeps the keys it has: ${(error as Error).message}`);
+      tell(`key reload failed, keeping the current keys: ${(error as Error).message}`);
     }
   });
 };

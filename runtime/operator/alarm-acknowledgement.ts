@@ -1,4 +1,6 @@
-/** Acknowledges an active alarm, and collects the confirmations of the nodes that have it. */
+/**
+ * Acknowledges an active alarm, and collects confirmations from the nodes on which it is active.
+ */
 import type { HeardAs } from '../../protocol/cluster/event.ts';
 import type { DistrictClient } from './district-client.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Sets an input of a cabinet on this host, as a rail or fire contact or a push button does by wire.
- * That needs no district, only the lamp driver.
+ * Sets an input of a cabinet on this host, emulating a wired rail contact, fire contact or push
+ * button. This requires only the lamp driver, not a running district.
  */
 import { connect } from 'node:net';
 import { cabinetSocket } from '../../cabinet/address.ts';
@@ -14,20 +14,20 @@ import {
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
-/** How long the driver may take to answer. In milliseconds. */
+/** Timeout for the lamp driver's response. */
 const ANSWER_MS_MAX = 3_000;
 
 interface InputRequest {
   readonly district: District;
   readonly input: Omit<LampsInput, 'type'>;
-  /** Whether the lamps show what the caller waits for. */
+  /** Returns true when the lamps show the expected state. */
   readonly isDone: (lamps: Lamps) => boolean;
   readonly limitMs: number;
 }
 
 /**
- * Sets the input. Returns how long it took until the lamps showed what the caller waits for, in
- * milliseconds, or null if they did not within the limit.
+ * Sets a cabinet input. Returns the time in milliseconds until the lamps showed the expected state,
+ * or null if they did not do so within `limitMs`.
  */
 export const setCabinetInput = ({
   district,
@@ -45,15 +45,20 @@ export const setCabinetInput = ({
       finish();
     };
     const fail = (message: string) => end(() => reject(new OperatorError(message)));
-    let limit = setTimeout(() => fail(`${path} does not answer`), ANSWER_MS_MAX);
+    let limit = setTimeout(
+      () => fail(`the lamp driver at ${path} is not responding`),
+      ANSWER_MS_MAX,
+    );
     let isTaken = false;
     socket.on('error', ({ message }) =>
       fail(
-        `no lamp driver of ${input.intersection} runs on this host (${message}). ` +
-          'If one does, run this as its user, with its TMPDIR',
+        `no lamp driver for ${input.intersection} is running on this host (${message}). ` +
+          'If one is running, run this command as the same user and with the same TMPDIR',
       ),
     );
-    socket.on('close', () => fail(`the lamp driver of ${input.intersection} hung up`));
+    socket.on('close', () =>
+      fail(`the lamp driver of ${input.intersection} closed the connection`),
+    );
     socket.on('connect', () => {
       sinceMs = performance.now();
       socket.write(lineOf({ type: 'lamps.input', ...input }));

@@ -14,29 +14,31 @@ import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import { assertUnlimited, type KeyOptions, namedKeyring } from '../keys/keyring.ts';
 
-/** How long the driver may take to answer. In milliseconds. */
+/** Timeout for the lamp driver's response. */
 const ANSWER_MS_MAX = 5_000;
 
 export interface ClearOptions extends KeyOptions {
-  /** The Unix socket of the lamp driver; by default that of the intersection. */
+  /** The Unix socket of the lamp driver. Defaults to the intersection's own socket. */
   readonly socket?: string;
   /** The directory of the latch file, used if no driver is running. */
   readonly latch?: string;
 }
 
-/** The result, as printed with `--json`. */
+/** The result of clearing a latch, as printed with `--json`. */
 export interface ClearResult {
   readonly intersection: string;
-  /** Whether a driver runs and has answered. */
+  /** True if a lamp driver is running and accepted the connection. */
   readonly isRunning: boolean;
-  /** Why the intersection was latched; null if it was not. */
+  /** The reason for the latch, or null if the intersection was not latched. */
   readonly reason: string | null;
   readonly isCleared: boolean;
-  /** Why it stays latched. */
+  /** The reason why the latch could not be cleared. */
   readonly refused?: string;
 }
 
-/** Asks the driver to clear the latch, or removes the latch where no driver runs. */
+/**
+ * Requests the lamp driver to clear the latch, or removes the latch file if no driver is running.
+ */
 export const clearLatch = async (
   district: District,
   id: string,
@@ -49,8 +51,8 @@ export const clearLatch = async (
   const kept = latchFile(options.latch ?? latchFolder(district), id);
   const reason = await readLatch(kept);
   if (reason === undefined) {
-    const looked = `no lamp driver of ${id} answers at ${path}, and there is no latch ${kept}`;
-    throw new OperatorError(`${looked}; say --socket or --latch as the driver was told`);
+    const looked = `no lamp driver for ${id} is listening at ${path}, and the latch file ${kept} does not exist`;
+    throw new OperatorError(`${looked}; use the same --socket or --latch as the driver`);
   }
   const common = { intersection: id, isRunning: false, reason };
   return writeLatch(kept, undefined).then(
@@ -70,15 +72,16 @@ const askDriver = (path: string, intersection: string, keyring?: Keyring): Promi
       resolve({ intersection, isRunning: true, ...what });
     };
     const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
-    const remedy = 'its process may be stopped; start it anew, and clear again';
-    socket.setTimeout(ANSWER_MS_MAX, () => fail(`the lamp driver does not answer; ${remedy}`));
-    socket.on('error', ({ message }) => fail(`the lamp driver does not answer: ${message}`));
-    socket.on('close', () => fail('the lamp driver hung up'));
+    const remedy = 'its process may be suspended; restart it, then clear the latch again';
+    socket.setTimeout(ANSWER_MS_MAX, () => fail(`the lamp driver is not responding; ${remedy}`));
+    socket.on('error', ({ message }) => fail(`the lamp driver is not responding: ${message}`));
+    socket.on('close', () => fail('the lamp driver closed the connection'));
     hearLines(socket, (text) => {
       const line = readLineFromDriver(text);
       if (line?.type === 'lamps.refused') fail(line.reason);
       if (line?.type === 'lamps.prove') {
-        if (!keyring?.isOperator) fail('this takes the operator’s key: name it with --key-file');
+        if (!keyring?.isOperator)
+          fail('clearing a latch requires the operator key: pass it with --key-file');
         else prove(keyring.signed(clearWord(intersection, line.nonce)));
       }
       if (line?.type !== 'lamps.cleared') return;

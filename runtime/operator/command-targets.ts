@@ -1,13 +1,16 @@
 /**
- * Checks what a command names (an intersection, a signal group, a route) against what the district
- * has agreed on.
+ * Validates the targets of a command (an intersection, a signal group or a route) against the
+ * district's replicated state.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Leg, legsOf, type Stop } from '../../protocol/cluster/route.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
-/** Throws an `OperatorError` that lists what exists, unless the intersection has this group. */
+/**
+ * Throws an `OperatorError` that lists the valid choices if the intersection or its signal group
+ * does not exist.
+ */
 export const requireGroup = (
   { members }: Pick<State, 'members'>,
   intersection: string,
@@ -18,15 +21,20 @@ export const requireGroup = (
   if (!found) {
     const there = [...new Set(known.map(({ id }) => id))].sort();
     throw new OperatorError(
-      `no intersection ${intersection}; the district has ${there.join(', ')}`,
+      `unknown intersection ${intersection}; the district has ${there.join(', ')}`,
     );
   }
   const groups = found.groups.map(({ id }) => id);
   if (groups.includes(group)) return;
-  throw new OperatorError(`no group ${group} at ${intersection}; it has ${groups.join(', ')}`);
+  throw new OperatorError(
+    `unknown signal group ${group} at ${intersection}; it has ${groups.join(', ')}`,
+  );
 };
 
-/** The nodes that serve an intersection, each with it, sorted by id. */
+/**
+ * Returns each node that serves an intersection, paired with that intersection and sorted by node
+ * id.
+ */
 export const servingNodes = (state: State): { node: string; intersection: string }[] =>
   state.members
     .flatMap(({ node, intersection }) =>
@@ -36,18 +44,24 @@ export const servingNodes = (state: State): { node: string; intersection: string
     )
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 
-/** Reads `I1:G1,I2:G2`. The last colon separates, so group ids cannot contain one. */
+/**
+ * Parses a route such as `I1:G1,I2:G2`. Each stop is split at its last colon, so signal group ids
+ * cannot contain a colon.
+ */
 export const readRoute = (text: string): Stop[] =>
   text.split(',').map((part) => {
     const at = part.lastIndexOf(':');
     const [intersection, group] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
     if (intersection === '' || group === '') {
-      throw new OperatorError(`${part} is no INTERSECTION:GROUP`);
+      throw new OperatorError(`${part} is not of the form INTERSECTION:GROUP`);
     }
     return { intersection, group };
   });
 
-/** The legs of a route. Throws an `OperatorError` that lists what exists if a stop is unknown. */
+/**
+ * Computes the legs of a route. Throws an `OperatorError` that lists the valid choices if a stop is
+ * unknown.
+ */
 export const agreedLegs = ({ members }: State, route: readonly Stop[], forS: number): Leg[] => {
   for (const { intersection, group } of route) requireGroup({ members }, intersection, group);
   const streets = {

@@ -19,17 +19,16 @@ import type { Committed } from './district-client.ts';
 import { type Joining, type Observer, OtherContractError, withObserver } from './observer.ts';
 
 /**
- * How long the nodes may take to become ready, and then to announce themselves under the new
- * contract. In milliseconds.
+ * Time limits for the nodes to become ready, and then to announce themselves with the new
+ * configuration. The second limit grows with the cluster size, so the constant is its minimum.
  */
 const READY_MS_MAX = 60_000;
 const FOLLOW_MS_MIN = 10_000;
-/** How many announcements of a node may be lost. */
+/** Number of announcement intervals to wait for each node, because announcements can be lost. */
 const MISSED_MAX = 2;
 
 /**
- * How long after the command a node was ready, and how long after it the node announced itself
- * under the new contract.
+ * The time from the command until a node was ready, and until it announced the new configuration.
  */
 interface NodeResult {
   readonly node: string;
@@ -39,18 +38,18 @@ interface NodeResult {
 
 export interface ContractResult {
   /**
-   * `half-way`: a node that is present is not ready yet. `unseen`: in force, but not every node was
-   * seen to follow it.
+   * `half-way` means that a live node is not ready yet. `unseen` means that the change is in
+   * effect, but not every node was observed to apply it.
    */
   readonly outcome: 'changed' | 'same' | 'withdrawn' | 'half-way' | 'unseen';
   readonly changes: readonly { readonly text: string; readonly when: string }[];
   readonly nodes: readonly NodeResult[];
   readonly absent: readonly string[];
-  /** The timing in force now. */
+  /** The timing parameters that are now in effect. */
   readonly timing: Timing;
 }
 
-/** A step of a change, reported as soon as it is known. */
+/** A progress step of a configuration change, reported as soon as it is observed. */
 export type ContractStep =
   | { readonly kind: 'validated'; readonly changes: ContractResult['changes'] }
   | { readonly kind: 'resumed' }
@@ -75,8 +74,8 @@ export const withdrawContract = (
 ): Promise<ContractResult> => observeInForce(proposed, joining, withdraw);
 
 /**
- * The operator's file need not contain the contract in force: the command takes it from the
- * district, and joins again with that.
+ * Runs `action` as an observer. The operator's file may differ from the active configuration; in
+ * that case this function takes the active timing from the district's rejection and joins again.
  */
 const observeInForce = async <T>(
   { district }: ProposedContract,
@@ -108,18 +107,18 @@ const contractInForce = (observer: Observer): InForce => {
 
 const withdraw = async (observer: Observer): Promise<ContractResult> => {
   const { timing, next } = contractInForce(observer);
-  if (!next) throw new OperatorError('no change of the contract is half-way');
+  if (!next) throw new OperatorError('no contract change is pending');
   await observer.commit({ kind: 'contract.withdraw', next: digestOf(next) });
-  const changes = changesBetween(timing, next).map((text) => ({ text, when: 'taken back' }));
+  const changes = changesBetween(timing, next).map((text) => ({ text, when: 'withdrawn' }));
   return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
 };
 
-/** The progress of the change, in instants of this process's clock. */
+/** The progress of a configuration change. Timestamps come from `performance.now`. */
 interface ChangeProgress {
   readonly ready: Map<string, number>;
   readonly follows: Map<string, number>;
   over?: { readonly atMs: number; readonly absent: readonly string[] };
-  /** Somebody else has withdrawn the change. */
+  /** Set if another operator has withdrawn the change. */
   isWithdrawn?: true;
 }
 
@@ -184,8 +183,8 @@ interface ExpectedContract {
 }
 
 /**
- * Records the progress of the change. Returns a function that waits until a condition holds or the
- * time limit is over.
+ * Records the progress of a configuration change. Returns a function that waits until a condition
+ * holds or a timeout expires.
  */
 const trackChange = (observer: Observer, { progress, digest, to }: ExpectedContract) => {
   const next = digestOf(to);

@@ -15,14 +15,14 @@ import { OperatorError } from '../files/operator-error.ts';
 type Problems = Parameters<Parsed['list']>[0];
 
 /**
- * The contract that the operator wants, the district that it is for, and how errors in the file are
- * reported.
+ * A proposed cluster configuration, the district that it applies to, and a factory for errors that
+ * point into the file.
  */
 export interface ProposedContract {
   readonly district: District;
   /**
-   * A district file sets every key, if only by a default. A file with timing alone changes only the
-   * keys that it names.
+   * Returns the proposed timing, given the active timing. A district file sets every key, using
+   * defaults for omitted ones. A timing-only file changes only the keys that it contains.
    */
   readonly from: (inForce: Timing) => Timing;
   readonly refusal: (problems: Problems) => OperatorError;
@@ -32,12 +32,12 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null;
 
 const NO_DISCOVERY =
-  'discovery cannot be changed while a district runs, because nodes would not find each other ' +
-  'on the way: stop all nodes, change all files, start all';
+  'discovery cannot be changed while a district is running, because nodes would lose contact ' +
+  'during the change: stop all nodes, update all district files, then restart the nodes';
 
 /**
- * Reads a district file or a file with timing alone. Throws one `OperatorError` that lists every
- * problem.
+ * Reads a district file or a timing-only file. Throws a single `OperatorError` that lists all
+ * problems.
  */
 export const readContract = (file: string, other: string | undefined): ProposedContract => {
   const parsed = parseFile(file, 'district');
@@ -59,7 +59,9 @@ export const readContract = (file: string, other: string | undefined): ProposedC
   const { district } = checked;
   const running = other === undefined ? district : readDistrict(other);
   if (running.name !== district.name) {
-    throw new OperatorError(`${file} is of ${district.name}, ${other} is of ${running.name}`);
+    throw new OperatorError(
+      `${file} describes the district ${district.name}, but ${other} describes ${running.name}`,
+    );
   }
   const keys = ['address', 'port', 'tcpPort'] as const;
   const moved = keys.filter((key) => running.discovery[key] !== district.discovery[key]);

@@ -10,39 +10,44 @@ import type { KeyOptions } from '../keys/keyring.ts';
 
 export type LampStatus = HeardAs<'phases.tell'>;
 
-/** A command that was agreed on. */
+/** The log position and latency of a committed command. */
 export interface Committed {
   readonly index: number;
   readonly term: number;
-  /** From the proposal until this observer knew of the commit. In milliseconds. */
+  /** Time in milliseconds from the proposal until this client learned of the commit. */
   readonly ms: number;
 }
 
 /** A connection to a running district, independent of the transport. */
 export interface DistrictClient {
-  /** The replicated state, as far as it is known here. */
+  /** Returns this client's copy of the replicated state. */
   state(): State;
-  /** The leader, if one is known. */
+  /** Returns the current leader, or null if none is known. */
   leader(): string | null;
   /**
-   * Proposes a command until it is committed. Throws an `OperatorError` with every problem if the
-   * district rejects it.
+   * Proposes a command, and retries until it is committed. Throws an `OperatorError` that lists all
+   * problems if the district rejects it.
    */
   commit(command: Command): Promise<Committed>;
-  /** Tells every node once that somebody sees to what is wrong there. */
+  /**
+   * Broadcasts a single acknowledgement of the alarms on `about`, in the name of the operator `by`.
+   */
   acknowledge(about: string, by: string): void;
-  /** Calls `listener` for each command that is committed from now on, with the state before it. */
+  /** Calls `listener` for each newly committed command, with the state before that command. */
   onCommit(listener: (command: Command, before: State) => void): void;
-  /** Asks the nodes to report their lamps from now on, and calls `listener` for each report. */
+  /** Subscribes to the nodes' lamp status reports, and calls `listener` for each report. */
   onLampStatus(listener: (tell: LampStatus) => void): void;
-  /** Asks the nodes once for their orders and lamps, and to report changes for a while. */
+  /**
+   * Sends one request for the nodes' orders and lamp states. The nodes then report changes for
+   * `forMs`.
+   */
   survey(forMs: number): void;
   close(): void;
 }
 
 /** The options that both implementations of `DistrictClient` accept. */
 export interface ClientOptions extends KeyOptions {
-  /** The caller proposes no commands, so the operator key is not required. */
+  /** True if the caller proposes no commands, so that the operator key is not required. */
   readonly onlyWatches?: boolean;
   /** Receives every event that the client observes, from the start of the connection. */
   readonly onEvent?: (event: Emitted & { at: number }) => void;

@@ -26,7 +26,9 @@ export interface NodeStatus {
   readonly term: number;
   readonly commit: number;
   readonly phi: number;
-  /** Digests of the contract in force at the node, and of the next one during a change. */
+  /**
+   * Digests of the node's active cluster configuration and, during a change, of the pending one.
+   */
   readonly contract: string | null;
   readonly nextContract: string | null;
 }
@@ -34,7 +36,7 @@ export interface NodeStatus {
 export interface NodeForecast {
   readonly node: string;
   readonly intersection: string;
-  /** Times count from now. */
+  /** The forecast for each signal group, with times relative to now. */
   readonly groups: readonly GroupForecast[];
 }
 
@@ -78,8 +80,8 @@ export const computeStatus = (known: HeardNodes, only: District | undefined): Di
 };
 
 /**
- * Whether the status suggests that multicast is blocked: no node responded, or only a single node
- * that has not found any peers either.
+ * Returns true if the status suggests that multicast is blocked: either no node responded, or a
+ * single node responded that has not found any peers.
  */
 export const isIsolated = ({ nodes }: DistrictStatus): boolean =>
   nodes.length <= 1 && nodes.every(({ group }) => group === '');
@@ -90,8 +92,8 @@ const statusOf = (witnessed: ReadonlyMap<string, ReceivedStatus>, beatMs: number
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
       const arrivals = arrivalsOf(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
-      // In a large district only leaders send heartbeats to all nodes. The others are known by
-      // their announcements.
+      // In a large district only leaders broadcast heartbeats, so fall back to the announcement for
+      // the other nodes.
       const word = beat ?? announce;
       const leader = word?.leader ?? null;
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
@@ -131,8 +133,8 @@ const clustersOf = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
   });
 
 /**
- * The nodes by the contract that they report. There is more than one contract during a change, and
- * when a change has not reached every node.
+ * Groups nodes by the configuration digest that they report. There are several digests during a
+ * change, or if a change has not reached every node.
  */
 const nodesByContract = (members: readonly NodeStatus[], key: 'contract' | 'nextContract') => {
   const digests = [...new Set(members.flatMap((node) => node[key] ?? []))].sort();
@@ -159,14 +161,20 @@ const forecastsOf = (
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 };
 
-/** What stands by order. Where several nodes serve an intersection, each of them says the same. */
+/**
+ * Returns the active operator orders without duplicates. All nodes of a shared intersection report
+ * the same orders.
+ */
 const ordersOf = (told: readonly { readonly orders?: readonly Order[] }[]): Order[] => [
   ...new Map(
     told.flatMap(({ orders = [] }) => orders).map((order) => [canonicalJson(order), order]),
   ).values(),
 ];
 
-/** The same forecast some time later. */
+/**
+ * Adjusts the relative times of a forecast for the `ms` milliseconds that have elapsed since it was
+ * made.
+ */
 export const afterMs = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
   const later = (inMs: number) => Math.max(0, inMs - Math.round(ms));
   const laterChange = ({ earliestMs, latestMs, likelyMs, ...rest }: ExpectedChange) => ({

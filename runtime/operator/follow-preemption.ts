@@ -1,6 +1,7 @@
 /**
- * Follows preemption calls from the command to the lamps: when each node knew of a call, which
- * nodes gave way, whose right of way had to run out, and when the lamps were green.
+ * Tracks preemption calls from the command to the lamps: when each node received a call, which
+ * nodes released their right of way, which rights of way had to expire, and when the lamps turned
+ * green.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -11,13 +12,14 @@ import { onStopSignal } from '../io/process-io.ts';
 import { servingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
 
-/** How long the lamps may take to show green. In milliseconds. */
+/** Timeout for the lamps to turn green. */
 export const GREEN_MS_MAX = 120_000;
-/** When one lamp is green, the others of its stage follow within this time. In milliseconds. */
+/** Time to wait after the first green for the remaining lamps of the same stage. */
 const TOGETHER_MS = 500;
 
 /**
- * How long after the command a node knew of the call, gave way for it, and lit its lamps for it.
+ * The time from the command until a node received the call (`takenMs`), released its right of way
+ * (`gaveMs`) and showed green (`litMs`).
  */
 interface NodeTimes {
   readonly node: string;
@@ -26,30 +28,33 @@ interface NodeTimes {
   readonly litMs: number | null;
 }
 
-/** The outcome of a call. */
+/** The outcome of a preemption call. */
 export interface CallOutcome extends Leg {
   readonly index: number;
   /**
-   * From the command until it was agreed on, until the first node knew of it, and until the first
-   * lamp was green.
+   * The time from the command until it was committed (`commitMs`), until the first node received it
+   * (`takenMs`) and until the first lamp turned green (`greenMs`).
    */
   readonly commitMs: number;
   readonly takenMs: number | null;
   readonly greenMs: number | null;
   /**
-   * The call was cleared before the lamps were green. The leader clears a call when no node that
-   * could light the group is present.
+   * True if the call was cleared before the lamps turned green. The leader clears a call if no live
+   * node controls the signal group.
    */
   readonly isCleared: boolean;
   /**
-   * Nodes that held a conflicting green and did not answer, so that their rights of way had to run
-   * out.
+   * Nodes that held a conflicting green and did not respond, so that their rights of way had to
+   * expire.
    */
   readonly waitedFor: readonly string[];
   readonly nodes: readonly NodeTimes[];
 }
 
-/** What is known of one call, by node where it matters. Times are instants of `performance.now`. */
+/**
+ * The observed progress of one preemption call. The maps hold `performance.now` timestamps, keyed
+ * by node.
+ */
 class CallRecord {
   sinceMs = Number.NaN;
   isCleared = false;
@@ -62,7 +67,7 @@ class CallRecord {
     return this.lit.size > 0 || this.isCleared;
   }
 
-  /** Records a committed command. */
+  /** Updates the call's progress from a committed command. */
   record(leg: Leg, command: Command, before: State): void {
     const { intersection, id, group } = leg;
     const now = performance.now();
@@ -81,7 +86,10 @@ const note = (instants: Map<string, number>, node: string, now: number): void =>
   if (!instants.has(node)) instants.set(node, now);
 };
 
-/** Commits every leg, and waits until the lamps have followed them all or `onStop` calls back. */
+/**
+ * Commits a call for every leg. Waits until every call is green or cleared, the timeout expires, or
+ * `onStop` invokes its callback.
+ */
 export const followCalls = async (
   observer: DistrictClient,
   legs: readonly Leg[],

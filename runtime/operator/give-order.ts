@@ -16,25 +16,31 @@ import {
   type Wish,
 } from './order-commands.ts';
 
-/** How long the lamps may take to follow: greens keep their minimum, amber and clearance. */
+/**
+ * Timeout for the lamps to follow an order. Minimum green, amber and red clearance times still
+ * apply.
+ */
 const LAMPS_MS_MAX = 120_000;
-/** How many commands are proposed at once. */
+/** Number of intersections whose commands are proposed concurrently. */
 const TOGETHER = 32;
 
 interface OrderRequest {
-  /** Undefined for all intersections. */
+  /** The target intersection, or undefined for all intersections. */
   readonly intersection?: string;
   readonly wish: Wish;
   readonly untilMs: number | undefined;
 }
 
-/** What came of an order at one intersection, as printed with `--json`. */
+/** The result of an order at one intersection, as printed with `--json`. */
 export interface OrderResult extends Wish {
   readonly intersection: string;
   readonly untilMs?: number;
   readonly index: number;
   readonly commitMs: number;
-  /** From the command until all nodes of the intersection knew of it, and until its lamps followed. */
+  /**
+   * The time from the command until all nodes of the intersection received the order (`knownMs`),
+   * and until the lamps followed it (`lampsMs`).
+   */
   readonly knownMs: number | null;
   readonly lampsMs: number | null;
 }
@@ -50,20 +56,22 @@ export const giveOrder = async (
     .sort();
   if (intersection !== undefined && !known.includes(intersection)) {
     throw new OperatorError(
-      `no intersection ${intersection}; the district has ${known.join(', ')}`,
+      `unknown intersection ${intersection}; the district has ${known.join(', ')}`,
     );
   }
   const places = intersection === undefined ? known : [intersection];
   const exact = await exactWish(link, places[0] ?? '', wish);
-  const tasks = places.flatMap((place) => {
+  const tasks = places.flatMap((place): OrderTask[] => {
     const commands = commandsFor(state, { place, wish: exact, untilMs });
     return commands.length > 0 ? [{ place, commands }] : [];
   });
   if (tasks.length === 0) {
     const what =
-      wish.order === 'normal' ? 'normal control' : `no order for ${wish.order} ${wish.of}`;
+      wish.order === 'normal'
+        ? 'is already under normal control'
+        : `has no active order for ${wish.order} ${wish.of}`;
     throw new OperatorError(
-      `${intersection ?? 'every intersection'} has ${what} already: greenwave order lists what stands`,
+      `${intersection ?? 'every intersection'} ${what}; run greenwave order to list the active orders`,
     );
   }
   const given: Given[] = [];
@@ -74,19 +82,20 @@ export const giveOrder = async (
   return Promise.all(given.map((one) => follow(link, one, exact)));
 };
 
-/** The commands for one intersection, and how they were agreed on. */
-interface Given {
+/** The commands that apply an order at one intersection. */
+interface OrderTask {
   readonly place: string;
   readonly commands: readonly Command[];
+}
+
+/** The committed commands of one intersection, with their last log index and commit latency. */
+interface Given extends OrderTask {
   readonly sinceMs: number;
   readonly index: number;
   readonly commitMs: number;
 }
 
-const commitAll = async (
-  { observer }: Link,
-  { place, commands }: Pick<Given, 'place' | 'commands'>,
-): Promise<Given> => {
+const commitAll = async ({ observer }: Link, { place, commands }: OrderTask): Promise<Given> => {
   const sinceMs = performance.now();
   const committed = await Promise.all(commands.map((command) => observer.commit(command)));
   const last = Math.max(...committed.map(({ index }) => index));

@@ -1,9 +1,9 @@
-/** What each node of a district has said last of itself, for `greenwave status`. */
+/** Stores the latest status messages received from each node, for `greenwave status`. */
 import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
 
 /**
- * The most nodes that are kept. Without keys anybody can send any number of names, so new ones are
- * ignored beyond it.
+ * Maximum number of tracked nodes. Without keys, any host can send arbitrarily many node ids, so
+ * further ids are ignored.
  */
 const NODES_MAX = 2_000;
 
@@ -16,9 +16,9 @@ export interface ReceivedStatus {
 
 export class HeardNodes {
   readonly nodes = new Map<string, ReceivedStatus>();
-  /** What is wrong at each node that said so. */
+  /** The latest alarm report of each node. */
   readonly alarms = new Map<string, HeardAs<'node.alarms'>>();
-  /** When the signals of each node change, counted from the message. */
+  /** The latest signal forecast of each node. Its times are relative to the message's arrival. */
   readonly forecasts = new Map<string, HeardAs<'node.forecast'>>();
 
   record(message: Heard): void {

@@ -1,6 +1,7 @@
 /**
- * Writes a journal of what an observer receives: heartbeats, announcements, and answers about
- * lamps. An observer has no access to the journals of the nodes, so it knows no more than that.
+ * Builds a journal from the messages that an observer receives: heartbeats, announcements and lamp
+ * status reports. An observer cannot read the nodes' own journals, so this journal contains nothing
+ * else.
  */
 import { arrivalsOf, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
@@ -9,14 +10,14 @@ import { facts, messages, withoutState } from '../../protocol/cluster/event.ts';
 import type { JournalLine, Seen } from '../../protocol/journal/journal.ts';
 import { messageId, UNTOLD } from '../../protocol/journal/journal.ts';
 
-/** Heartbeats from which φ is computed. */
+/** Number of heartbeat intervals from which the suspicion level φ is computed. */
 const ARRIVALS_MAX = 60;
 
 interface JournalOptions {
-  /** The observer's own name. */
+  /** The observer's name. */
   readonly by: string;
   readonly beatMs: number;
-  /** The observer's own clock, which stamps received events. */
+  /** The observer's clock, which also timestamps received events. */
   readonly now: () => number;
   readonly wall: () => number;
   readonly write: (line: JournalLine) => void;
@@ -32,16 +33,19 @@ interface Known {
 export class ObservedJournal {
   readonly #options: JournalOptions;
   readonly #known = new Map<string, Known>();
-  /** What is wrong at each node, as it said last. */
+  /** The most recently reported alarms of each node. */
   readonly #alarms = new Map<string, readonly Alarm[]>();
-  /** The nodes in the observer's view. A late message must not bring back a node that has left. */
+  /**
+   * The nodes in the observer's membership view. It prevents a delayed message from reviving a node
+   * that has left.
+   */
   readonly #view = new Set<string>();
 
   constructor(options: JournalOptions) {
     this.#options = options;
   }
 
-  /** Records an event of the observer's bus. */
+  /** Records an event from the observer's bus. */
   record = (event: (Emitted | Heard) & { at: number }): void => {
     const { by, wall, write } = this.#options;
     if (isMessage(event)) {
@@ -65,7 +69,7 @@ export class ObservedJournal {
     }
   };
 
-  /** Writes the φ of each node. To be called periodically. */
+  /** Writes the suspicion level φ of each node. Call this periodically. */
   writeSuspicions(): void {
     const { now, beatMs } = this.#options;
     for (const [node, { lastAt, intervalsMs }] of this.#known) {
@@ -112,7 +116,7 @@ export class ObservedJournal {
     }
   }
 
-  /** Writes what has changed in the list of a node. */
+  /** Writes a journal line for each alarm of a node that was raised, acknowledged or ended. */
   #readAlarms(node: string, alarms: readonly Alarm[]): void {
     const { wall, write } = this.#options;
     const before = this.#alarms.get(node) ?? [];
@@ -140,13 +144,13 @@ export class ObservedJournal {
     known.lastAt = at;
   }
 
-  /** Writes what is known of a node, unless the last line about it was the same. */
+  /** Writes the observed state of a node, unless it is unchanged since the last line. */
   #write(node: string, seen: Seen): void {
     const { by, wall, write } = this.#options;
     const known = this.#recordOf(node);
     const { leader: _, ...rest } = known.seen;
-    // A heartbeat without a leader means that there is none. Other messages say nothing about the
-    // leader.
+    // A heartbeat or announcement without a leader means that the node has none. Other messages
+    // carry no leader information.
     const isOfLeader = seen.term !== undefined;
     known.seen = { ...(isOfLeader ? rest : known.seen), ...seen };
     const told = JSON.stringify(known.seen);

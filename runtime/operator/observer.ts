@@ -1,10 +1,10 @@
 /**
- * Joins a running district as an observer, for the commands of operators. An observer follows the
- * log like a node, proposes commands to the leader, and asks the nodes every two seconds what their
- * lamps follow, because a question may be lost and a node may restart. It does not vote, is in
- * no node's view, and leaves when the command ends.
+ * Joins a running district as an observer, on behalf of operator commands. An observer replicates
+ * the log like a node and proposes commands to the leader. It requests the nodes' lamp status every
+ * two seconds, because a request can be lost and a node can restart. It does not vote, is in no
+ * node's membership view, and leaves when the command ends.
  *
- * Rejected: a port for operators at each node, which every node would have to protect.
+ * Rejected alternative: an operator port on each node, which every node would have to secure.
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
@@ -34,35 +34,37 @@ import { newIncarnation, newStoreId } from '../store/level-store.ts';
 import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
 import { remedyFor } from './status-listener.ts';
 
-/** How long it may take to find a district and to learn its state. In milliseconds. */
+/** Timeout for finding a district and receiving its state. */
 const JOIN_MS_MAX = 15_000;
-/** How long after a node has rejected us another may still admit us. In milliseconds. */
+/**
+ * Grace period after one node's rejection, during which another node may still admit the observer.
+ */
 const REFUSED_MS = 2_000;
-/** When an unanswered command is proposed again, and when it is given up. In milliseconds. */
+/** The retry interval and the overall timeout for a proposed command. */
 const AGAIN_MS = 1_000;
 const COMMIT_MS_MAX = 20_000;
 /**
- * How long nodes report what their lamps show after each request, and how often the request is
- * repeated. A request may be lost, and a node that has restarted has received none. In
- * milliseconds.
+ * How long nodes report their lamp status after each request, and how often the request is
+ * repeated. Repetition is needed because a request can be lost and a restarted node has forgotten
+ * it.
  */
 const FOLLOW_MS = 20_000;
 const ASK_MS = 2_000;
 
 export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
-  /** The cluster's time, once it is known. */
+  /** Returns the cluster time, or undefined until the clock is synchronised. */
   commonMs(): number | undefined;
 }
 
 export interface Joining extends ClientOptions {
-  /** The address of this host to use. */
+  /** The address of the local network interface to use. */
   readonly interface: string;
-  /** The keys, if the caller has read them already. */
+  /** The keyring, if the caller has already loaded it. */
   readonly keyring?: Keyring | undefined;
 }
 
-/** Joins a district, runs `act`, and leaves, even after an error. */
+/** Joins a district, runs `action`, and leaves the district even if `action` throws. */
 export const withObserver = async <T>(
   district: District,
   joining: Joining,
@@ -76,7 +78,7 @@ export const withObserver = async <T>(
   }
 };
 
-/** Resolves when the district is found and its state is known. */
+/** Starts an observer node. Resolves when it has found the district and received its state. */
 const observe = async (
   district: District,
   { interface: address, onEvent, onlyWatches, keyring: known, ...keys }: Joining,
@@ -93,8 +95,7 @@ const observe = async (
   const node = createNode({
     decode,
     id: `operator-${newStoreId()}`,
-    // An observer serves no intersection, and it takes the description of the district from the
-    // log.
+    // An observer serves no intersection, and gets the district's description from the log.
     district: { ...district, intersections: [], links: [], plans: [] },
     store: volatileStore({ id: newStoreId(), incarnation: newIncarnation() }),
     transport: udpTcp({ discovery: district.discovery, interface: address, keys: keyring }),
@@ -110,8 +111,8 @@ const observe = async (
     if (event.type === 'membership.refused') {
       const text = mismatchText(district, event);
       const error = other ? new OtherContractError(text, other) : new OperatorError(text);
-      // One rejection may come from a stranger on the network. It is the reason of a failure only
-      // if nobody else admits us.
+      // A single rejection may come from an unrelated host on the network. Fail only if no other
+      // node admits the observer in time.
       setTimeout(() => isIn || fail(error), REFUSED_MS).unref();
     }
     for (const watch of watchers) watch(event);
@@ -130,9 +131,9 @@ const observe = async (
 
 interface Surroundings {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
-  /** Rejects when the node fails. */
+  /** A promise that rejects when the observer node fails. */
   readonly failed: Promise<never>;
-  /** What the key of this observer may order, if not everything. */
+  /** The limits of the observer's key, or undefined if the key is unrestricted. */
   readonly limits: OperatorLimits | undefined;
 }
 
@@ -157,14 +158,17 @@ class JoinedObserver implements Observer {
     this.#watchers.push(refusals.record, (event) => {
       if (event.type === 'membership.sighted') heard.add(event.peer);
     });
-    const nobody = `no district ${name} with a leader was found here within ${JOIN_MS_MAX / 1000} s`;
+    const nobody = `no leader of the district ${name} was found within ${JOIN_MS_MAX / 1000} s`;
     await this.#until(isIn, {
       limitMs: JOIN_MS_MAX,
       otherwise: () => {
         const { text } = refusals;
         if (text !== '') return `${nobody}${text.startsWith('\n') ? '.' : ''}${text}`;
         if (heard.size === 0) return `${nobody}. ${multicastAdvice(address, discovery)}`;
-        return `${nobody}, but ${[...heard].sort().join(', ')}: does a majority of the voters run?`;
+        return (
+          `${nobody}, although these nodes responded: ${[...heard].sort().join(', ')}. ` +
+          'Check that a majority of the voters is running'
+        );
       },
     });
   }
@@ -184,7 +188,7 @@ class JoinedObserver implements Observer {
   }
 
   async commit(command: Command): Promise<Committed> {
-    // Nodes would not answer.
+    // Check the key's limits locally, because nodes drop a forbidden command without responding.
     const objection =
       this.#limits && isOperators(command) ? limitAgainst(this.#limits, command) : undefined;
     if (objection !== undefined) throw new OperatorError(objection);
@@ -203,11 +207,13 @@ class JoinedObserver implements Observer {
       if (!answer.transient && committed === undefined) problems = answer.problems;
     };
     void propose();
-    // The answer may be lost when the leader fails. Every operator's command can be proposed twice
-    // without harm.
+    // Retry, because the response can be lost if the leader fails. All operator commands are
+    // idempotent.
     const again = setInterval(() => void propose(), AGAIN_MS);
     try {
-      const otherwise = `it was not agreed on within ${COMMIT_MS_MAX / 1000} s: is a majority of the voters here?`;
+      const otherwise =
+        `the command was not committed within ${COMMIT_MS_MAX / 1000} s: ` +
+        'check that a majority of the voters is reachable';
       const isDone = () => committed !== undefined || problems.length > 0;
       await this.#until(isDone, { limitMs: COMMIT_MS_MAX, otherwise: () => otherwise });
     } finally {
@@ -256,7 +262,9 @@ class JoinedObserver implements Observer {
     return this.node.stateOf('replica')?.context as Replica | undefined;
   }
 
-  /** Checks a condition after every event of the node. */
+  /**
+   * Waits until `condition` holds, checking it after every event of the node. Rejects on timeout.
+   */
   async #until(
     is: () => boolean,
     { limitMs, otherwise }: { limitMs: number; otherwise: () => string },
@@ -264,7 +272,7 @@ class JoinedObserver implements Observer {
     let look: () => void = () => {};
     let limit: NodeJS.Timeout | undefined;
     const found = new Promise<void>((resolve, reject) => {
-      // The effects of an event are known when the bus has handled it.
+      // Check in a microtask, because an event takes effect only after the bus has dispatched it.
       look = () => queueMicrotask(() => is() && resolve());
       limit = setTimeout(() => reject(new OperatorError(otherwise())), limitMs);
     });
@@ -279,11 +287,11 @@ class JoinedObserver implements Observer {
   }
 }
 
-/** Reasons that are listed. */
+/** Maximum number of rejection reasons in an error message. */
 const REASONS_MAX = 5;
 
 export class RejectionReasons {
-  /** The first text for each sender and kind of rejection. */
+  /** The first reason for each combination of sender and rejection code. */
   readonly #reasons = new Map<string, string>();
   readonly #remedies = new Set<string>();
 
@@ -293,12 +301,14 @@ export class RejectionReasons {
     const key = `${peer} ${code}`;
     const remedy = remedyFor(code);
     if (remedy !== undefined) this.#remedies.add(`\n${remedy}`);
-    else if (!this.#reasons.has(key)) this.#reasons.set(key, `; of ${peer}: ${reason}`);
+    else if (!this.#reasons.has(key))
+      this.#reasons.set(key, `; rejected a message from ${peer}: ${reason}`);
   };
 
   /**
-   * Text to append to an error message; empty if nothing was rejected. Where a remedy is known, other
-   * reasons are its consequences: without a key, sealed connections are “not JSON”.
+   * Text to append to an error message, or an empty string if nothing was rejected. If a remedy is
+   * known, the other reasons are omitted because they are only symptoms: without a key, for
+   * example, authenticated connections are rejected as `not JSON`.
    */
   get text(): string {
     return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
@@ -306,19 +316,19 @@ export class RejectionReasons {
 }
 
 const mismatchText = ({ name }: District, { peer, reason }: { peer: string; reason: string }) =>
-  `${peer} of ${name} has ${reason}; use the district file that the district runs by`;
+  `${peer} of ${name} has ${reason}; use the district file that the district is running with`;
 
-/** One error that lists every problem. */
+/** Creates a single error that lists all reasons why the district rejected a command. */
 export const rejectionError = (problems: readonly string[]): OperatorError => {
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   return new OperatorError(
-    `the district refuses it, ${count}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
+    `the district rejected the command with ${count}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
   );
 };
 
 /**
- * The district runs by another contract than the operator's file; the error contains the one in
- * force.
+ * Thrown when the district's active cluster configuration differs from the operator's file.
+ * `contract` is the active configuration.
  */
 export class OtherContractError extends OperatorError {
   readonly contract: Contract;
@@ -330,8 +340,8 @@ export class OtherContractError extends OperatorError {
 }
 
 /**
- * The contract in this event, if it is a message that contains one. Watchers of a node receive
- * messages too.
+ * Returns the cluster configuration from a `membership.contract` message, or undefined for other
+ * events. A node's watchers receive messages as well as emitted events.
  */
 const contractIn = (event: { type: string }): Contract | undefined =>
   event.type === 'membership.contract'

@@ -1,6 +1,6 @@
 /**
- * Turns what `greenwave order` was told into commands of the log, and recognises in the reports of
- * nodes that they are followed.
+ * Converts the arguments of `greenwave order` into log commands, and checks node reports to see
+ * whether those commands have taken effect.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -14,14 +14,14 @@ import { servingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
 import type { OrderReports } from './order-reports.ts';
 
-/** How long a node may take to answer. In milliseconds. */
+/** Timeout for a node's report. */
 export const ANSWER_MS_MAX = 10_000;
 
-/** An order as the operator gave it, before it is validated against the district's state. */
+/** An order as the operator specified it, before validation against the district's state. */
 export interface Wish {
   readonly order: OrderKind | 'normal';
   readonly of?: string;
-  /** The forced value of a sensor, input or output; undefined to end the override. */
+  /** The forced value of a sensor, input or output, or undefined to end the override. */
   readonly on?: boolean;
 }
 
@@ -30,7 +30,10 @@ export interface Link {
   readonly reports: OrderReports;
 }
 
-/** What is over by now stays in the log until its node says so. */
+/**
+ * Returns the active orders, sorted by intersection. Expired orders are filtered out, because they
+ * stay in the replicated state until their node ends them.
+ */
 export const ordersIn = ({ orders = [] }: State): Order[] =>
   orders
     .filter(({ untilMs = Number.POSITIVE_INFINITY }) => untilMs > Date.now())
@@ -44,7 +47,10 @@ export const isForcing = ({ order }: Wish): boolean =>
 export const nodesAt = (state: State, place: string): string[] =>
   servingNodes(state).flatMap(({ node, intersection }) => (intersection === place ? [node] : []));
 
-/** Names the stage that follows, and refuses a sensor that nobody knows there. */
+/**
+ * Resolves a `stage` order without a stage to the next stage in the sequence. Throws if a `sensor`
+ * order refers to a sensor that the intersection does not have.
+ */
 export const exactWish = async (
   { observer, reports }: Link,
   place: string,
@@ -58,7 +64,9 @@ export const exactWish = async (
     );
     const isTold = () => reports.stages.has(place);
     if (!standing && !(await reports.until(observer, isTold, ANSWER_MS_MAX))) {
-      throw new OperatorError(`${place} does not say which stage is green: name the next one`);
+      throw new OperatorError(
+        `${place} has not reported which stage is green: specify the next stage explicitly`,
+      );
     }
     const now = standing?.of ?? reports.stages.get(place);
     const planned = state.plan?.intersections.find(({ id }) => id === place)?.splits;
@@ -73,14 +81,19 @@ export const exactWish = async (
     const lanes = found?.groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
     if (isTold() && ![...sensors, ...(lanes ?? [])].includes(wish.of ?? '')) {
       const there =
-        sensors.length > 0 ? `it has ${[...new Set(sensors)].join(', ')}` : 'none reports';
-      throw new OperatorError(`no sensor ${wish.of} at ${place}; ${there}`);
+        sensors.length > 0
+          ? `it has ${[...new Set(sensors)].join(', ')}`
+          : 'no sensor is reporting';
+      throw new OperatorError(`unknown sensor ${wish.of} at ${place}; ${there}`);
     }
   }
   return wish;
 };
 
-/** `normal` ends what stands instead of normal control, and leaves what is forced. */
+/**
+ * The orders that replace normal control. `normal` ends these, but leaves forced sensors, inputs
+ * and outputs unchanged.
+ */
 const CONTROL: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
 export const commandsFor = (
@@ -111,7 +124,7 @@ export const commandsFor = (
   ];
 };
 
-/** Whether the orders that a node reports are as after this command. */
+/** Returns true if the orders that a node reports reflect `command`. */
 export const isFollowed = (command: Command, orders: readonly Order[] = []): boolean => {
   if (command.kind === 'order.give') {
     const { kind: _, ...order } = command;
@@ -125,8 +138,8 @@ export const isFollowed = (command: Command, orders: readonly Order[] = []): boo
 };
 
 /**
- * Whether the lamps show what was ordered, as far as lamps show it. Yellow flash has some amber, unless
- * the district file wants none; without it the lamps flash for another reason.
+ * Returns true if the lamps are consistent with the order. An ordered flash includes flashing amber
+ * unless the district file configures none; otherwise the lamps are flashing for another reason.
  */
 export const doLampsFollow = (
   { order, of }: Wish,

@@ -10,7 +10,7 @@ import { timeText } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
-/** The longest duration of an order. */
+/** Maximum duration of an order, in days. */
 export const DAYS_MAX = 366;
 
 /** A local time: the minute of the day, and optionally a date. */
@@ -20,8 +20,8 @@ export interface Until {
 }
 
 /**
- * The next instant after `nowMs` at which a clock in the time zone shows this, in milliseconds since
- * the Unix epoch.
+ * Returns the first time after `nowMs` at which the local time in `timeZone` matches, in
+ * milliseconds since the Unix epoch.
  */
 export const nextTime = (
   { date, minute }: Until,
@@ -35,17 +35,23 @@ export const nextTime = (
     const local = localTime(ms);
     return local.minute === minute && (date === undefined || local.date === date);
   };
-  // A day and the longest shift of a clock: within it each time comes, unless the clocks leave it out.
+  // The search covers one day plus the largest clock shift. Every local time occurs in that window
+  // unless a clock change skips it.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
-    throw new OperatorError(`${named} is more than a year ahead`);
+    throw new OperatorError(`${named} is more than a year in the future`);
   }
   const spanMs = date === undefined ? 1.25 * DAY_MS : 3 * DAY_MS;
   for (let ms = startMs; ms < startMs + spanMs; ms += MINUTE_MS) if (isIt(ms)) return ms;
-  throw new OperatorError(`${named} does not come${date === undefined ? '' : ' any more'}`);
+  throw new OperatorError(
+    `${named} ${date === undefined ? 'is skipped by a clock change' : 'is in the past, or is skipped by a clock change'}`,
+  );
 };
 
-/** When the order ends, in milliseconds since the Unix epoch; undefined if another order ends it. */
+/**
+ * Returns the order's expiry time in milliseconds since the Unix epoch, or undefined if it lasts
+ * until another order ends it.
+ */
 export const computeOrderEnd = (
   wish: Wish,
   district: District,
@@ -54,11 +60,11 @@ export const computeOrderEnd = (
   const nowMs = Date.now();
   const { for: forMs, until } = options;
   if (forMs !== undefined && until !== undefined) {
-    throw new OperatorError('--for and --until name the same end: say one of them');
+    throw new OperatorError('--for and --until are mutually exclusive');
   }
   const isEnd = wish.order === 'normal' || (isForcing(wish) && wish.on === undefined);
   if (isEnd && (forMs ?? until) !== undefined) {
-    throw new OperatorError('normal control has no end: leave out --for and --until');
+    throw new OperatorError('a return to normal control does not expire: omit --for and --until');
   }
   const untilMs =
     forMs !== undefined ? nowMs + forMs : until && nextTime(until, nowMs, district.timeZone);
@@ -67,7 +73,7 @@ export const computeOrderEnd = (
   if (untilMs !== undefined && untilMs > lastMs) {
     const hours = forcedMsMax(district) / 3_600_000;
     throw new OperatorError(
-      `what is forced ends after ${hours} h at the latest (forcedHoursMax in the district file)`,
+      `a forced value can last at most ${hours} h (forcedHoursMax in the district file)`,
     );
   }
   return untilMs ?? lastMs;

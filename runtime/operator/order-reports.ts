@@ -1,25 +1,25 @@
 /**
- * What the nodes of intersections say of the orders that stand there, and of their lamps. An order
- * that is agreed on may still be unknown at an intersection that is cut off, and whoever wants to work
- * there must know that.
+ * Collects the nodes' reports of their active orders and lamp states. A committed order may not
+ * have reached an intersection that is partitioned from the cluster, and anyone who is about to
+ * work there must know that.
  */
 import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import type { DistrictClient } from './district-client.ts';
 
-/** How often nodes are asked, because a question may be lost. In milliseconds. */
+/** Interval at which the status request is repeated, because a request can be lost. */
 const ASK_MS = 1_000;
 const FOLLOW_MS = 5_000;
 
 export type PlaceReport = Omit<HeardAs<'node.alarms'>, 'type' | 'alarms'>;
 
 export class OrderReports {
-  /** By node. */
+  /** The latest report of each node, keyed by node id. */
   readonly places = new Map<string, PlaceReport>();
-  /** The stage that is green, by intersection. */
+  /** The stage that is currently green, keyed by intersection. */
   readonly stages = new Map<string, string>();
   readonly #watchers = new Set<() => void>();
-  /** One question serves all who wait. */
+  /** The timer that repeats the status request. All waiters share it. */
   #asking: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -30,7 +30,7 @@ export class OrderReports {
     });
   }
 
-  /** Receives every event of the observer's bus. */
+  /** Must be called with every event on the observer's bus. */
   see = (event: Emitted): void => {
     const told = event as { readonly type: string };
     if (told.type === 'node.alarms') {
@@ -43,10 +43,7 @@ export class OrderReports {
     this.#look();
   };
 
-  /**
-   * Asks the nodes until `is` holds. Resolves with whether it did within the limit and before a stop
-   * signal.
-   */
+  /** Polls the nodes until `condition` holds. Resolves to false on timeout or on a stop signal. */
   async until(access: DistrictClient, is: () => boolean, limitMs: number): Promise<boolean> {
     const ask = () => access.survey(FOLLOW_MS);
     if (this.#watchers.size === 0) {

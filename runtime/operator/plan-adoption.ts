@@ -14,13 +14,17 @@ import type { Committed, DistrictClient } from './district-client.ts';
 import type { Problems } from './plan-file.ts';
 
 /**
- * Lamps follow the plan from the next decision on. A green of the old plan may delay that, and at a
- * shared intersection so may greens that are already granted.
+ * The wait for the lamps lasts this many cycles plus a margin. A new plan applies from the next
+ * decision, which a running green of the old plan can delay. At a shared intersection, greens that
+ * are already granted can delay it too.
  */
 const WAIT_CYCLES = 2;
 const WAIT_MS = 60_000;
 
-/** How long after the command a node knew of the plan, and how long after it its lamps followed. */
+/**
+ * The time from the command until a node received the plan (`takenMs`), and until its lamps
+ * followed the plan (`litMs`).
+ */
 interface NodeResult {
   readonly node: string;
   readonly intersection: string;
@@ -28,7 +32,8 @@ interface NodeResult {
   readonly litMs: number | null;
   readonly stage: string | null;
   /**
-   * All groups of the node are served on call only, so it may have no green until somebody calls.
+   * True if all of the node's signal groups are served only on call, so it may show no green until
+   * there is demand.
    */
   readonly onCall: boolean;
 }
@@ -42,7 +47,8 @@ export interface PlanResult {
 }
 
 /**
- * Commits the plan, and waits until all lamps follow it, the time is over, or `onStop` calls back.
+ * Commits the plan. Waits until all lamps follow it, the timeout expires, or `onStop` invokes its
+ * callback.
  */
 export const adopt = async (
   observer: DistrictClient,
@@ -101,7 +107,10 @@ const intersectionsOf = ({ members }: State) =>
     intersection ? [[intersection.id, intersection] as const] : [],
   );
 
-/** Where all groups are served on call and nobody calls, all have their turns. */
+/**
+ * Returns true if all of the node's signal groups are served only on call. Returns false if that
+ * applies to the whole intersection, because its groups are then served in turn even without calls.
+ */
 const isOnCall = (
   known: readonly Intersection[],
   { node, intersection }: { node: string; intersection: string },
@@ -112,19 +121,25 @@ const isOnCall = (
   return groups.filter(({ id }) => nodes[id] === node).every(isWaiting) && !groups.every(isWaiting);
 };
 
-/** A plan without intersections would change nothing, and would replace the one in force. */
+/**
+ * Rejects a plan without intersections, which would control nothing but still replace the active
+ * plan.
+ */
 const isEmpty = (known: readonly Intersection[], { intersections }: Plan) => {
   if (intersections.length > 0) return [];
-  const message = `names no intersection; the district has ${known.map(({ id }) => id).join(', ')}`;
+  const message = `contains no intersections; the district has ${known.map(({ id }) => id).join(', ')}`;
   return [{ path: ['intersections'], message }];
 };
 
-/** Nodes report the plan that they follow by its id, so a new plan needs a new one. */
+/**
+ * Rejects a plan with the same id as the active plan, because nodes identify the plan that they
+ * follow by its id.
+ */
 const sameName = ({ plan: present }: State, plan: Plan) => {
   if (present?.id !== plan.id) return [];
   const isSame = canonicalJson(present) === canonicalJson(plan);
   const message = isSame
-    ? `${plan.id} is in force already`
-    : `${plan.id} is the name of the plan in force, which is another: give this one its own`;
+    ? `${plan.id} is already active`
+    : `${plan.id} is the id of the active plan, which has different contents: choose another id`;
   return [{ path: ['id'], message }];
 };

@@ -1,6 +1,6 @@
 /**
- * Derives a plan with another cycle, offset or split from the active plan, and returns plan
- * selection to the district.
+ * Derives a plan with a different cycle, offset or split from the active plan. Also returns plan
+ * selection to the district's leader.
  */
 
 import { changedPlan, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
@@ -12,21 +12,24 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { DistrictClient } from './district-client.ts';
 
-/** A leader that is free to choose adopts another plan within this time. In milliseconds. */
+/** Time within which the leader adopts its own plan after an operator's plan has been released. */
 const CHOICE_MS = 2_000;
 
 const presentPlan = ({ plan }: State): Plan => {
   if (plan) return plan;
-  throw new OperatorError('no plan is in force yet: wait some seconds, and try again');
+  throw new OperatorError('no plan is active yet: wait a few seconds and try again');
 };
 
-/** The plan in force with these changes. Throws an `OperatorError` that lists what exists. */
+/**
+ * Returns the active plan with the changes applied. Throws an `OperatorError` that lists the valid
+ * choices if an intersection or stage is unknown.
+ */
 export const orderPlan = (state: State, changes: PlanChanges): Plan => {
   const plan = presentPlan(state);
   for (const { intersection } of [...changes.offsets, ...changes.splits]) {
     if (plan.intersections.some(({ id }) => id === intersection)) continue;
     const known = plan.intersections.map(({ id }) => id).join(', ');
-    throw new OperatorError(`${plan.id} plans no intersection ${intersection}; it has ${known}`);
+    throw new OperatorError(`${plan.id} has no intersection ${intersection}; it has ${known}`);
   }
   for (const { intersection, stage } of changes.splits) {
     const { splits = [] } = plan.intersections.find(({ id }) => id === intersection) ?? {};
@@ -37,7 +40,10 @@ export const orderPlan = (state: State, changes: PlanChanges): Plan => {
   return changedPlan(plan, changes, intersectionsOf(state));
 };
 
-/** An error that names intersections and stages, because there is no file with lines. */
+/**
+ * Creates the error for an invalid plan change. Problems are located by intersection and stage,
+ * because there is no file with line numbers.
+ */
 export const changeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
   const lines = problems.map(({ path, message }) => {
     const [, k, , s] = path;
@@ -48,26 +54,28 @@ export const changeError = (plan: Plan, problems: readonly Problem[]): OperatorE
   });
   const count = lines.length === 1 ? '1 problem' : `${lines.length} problems`;
   return new OperatorError(
-    `this change makes a plan with ${count}; nothing was proposed:\n${lines.join('\n')}`,
+    `the changed plan has ${count}; nothing was proposed:\n${lines.join('\n')}`,
   );
 };
 
 /** The result of `--automatic`, as printed with `--json`. */
 export interface Released {
-  /** The operator's plan that was given back. */
+  /** The id of the operator's plan that was released. */
   readonly released: string;
   readonly index: number;
   readonly term: number;
   readonly commitMs: number;
-  /** The plan in force now. */
+  /** The id of the plan that is now active. */
   readonly plan: string;
 }
 
-/** Lets the leader choose again, and waits for its choice. */
+/** Returns plan selection to the leader, and waits for the leader's choice. */
 export const releasePlan = async (observer: DistrictClient): Promise<Released> => {
   const plan = presentPlan(observer.state());
   if (isOwnChoice(plan)) {
-    throw new OperatorError(`the district chose ${plan.id} itself: there is nothing to give back`);
+    throw new OperatorError(
+      `${plan.id} was selected automatically: there is no operator plan to release`,
+    );
   }
   const chosen = new Promise<void>((resolve) => {
     const given = releasedPlan(plan);

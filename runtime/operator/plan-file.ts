@@ -17,16 +17,16 @@ export type Problems = Parameters<Parsed['list']>[0];
 
 export interface PlanFile {
   readonly plan: Plan;
-  /** The hours that the district file gives the plan. They are removed from `plan`. */
+  /** The hours during which the district file schedules the plan. They are removed from `plan`. */
   readonly hours?: District['plans'][number]['hours'];
   readonly district: District;
-  /** Lists problems of the plan with their lines in the file. */
+  /** Formats problems of the plan with their positions in the file. */
   readonly list: Parsed['list'];
 }
 
 /**
- * Reads the plan in `file`. `other` is the path of the district file, and `options.plan` selects
- * one plan of a district file. Throws an `OperatorError` if there is no valid plan.
+ * Reads the plan in `file`. `districtFile` is the path of the district file, and `options.plan`
+ * selects one of the plans in a district file. Throws an `OperatorError` if there is no valid plan.
  */
 export const readPlanFile = (
   file: string,
@@ -47,7 +47,9 @@ export const readPlanFile = (
   const plan = filed.plans[place];
   if (!plan) {
     if (id === undefined) {
-      throw new OperatorError(`${file} is a district without plans; name a file that has one`);
+      throw new OperatorError(
+        `${file} is a district file without plans; specify a file that contains a plan`,
+      );
     }
     const known = filed.plans.map((one) => one.id).join(', ');
     throw new OperatorError(`${file} has no plan ${id}; it has ${known || 'none'}`);

@@ -1,6 +1,6 @@
 /**
- * Places and clears preemption calls, through the district's log or at the cabinets on this host.
- * `follow-preemption.ts` tracks a call until the lamps are green.
+ * Issues and clears preemption calls, through the district's log or directly at the cabinets on
+ * this host. `preemption-tracking.ts` tracks a call until the lamps are green.
  */
 import { callOf, type Leg, type Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
@@ -36,7 +36,7 @@ export interface ClearedCall extends Stop {
   readonly commitMs: number;
 }
 
-/** Commits the end of each call, in the order of the route. */
+/** Clears the call of each leg, one at a time in route order. */
 export const clearCalls = async (
   client: DistrictClient,
   legs: readonly Leg[],
@@ -49,7 +49,7 @@ export const clearCalls = async (
   return cleared;
 };
 
-/** Commits calls along a route, and does not wait for the lamps. */
+/** Commits the calls for a route without waiting for the lamps. */
 export const preemptRoute = (
   district: District,
   joining: Joining,

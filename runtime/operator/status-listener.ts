@@ -1,6 +1,6 @@
 /**
- * Listens on the network for `greenwave status`. With
- * keys it accepts only authenticated and fresh messages, as nodes do, and counts the others.
+ * Receives status messages from the network for `greenwave status`. With a keyring it accepts only
+ * authenticated, fresh messages, as nodes do, and counts the messages that fail authentication.
  */
 import { realClock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
@@ -19,15 +19,19 @@ import { newIncarnation } from '../store/level-store.ts';
 import { HeardNodes } from './heard-nodes.ts';
 
 const OTHER_KEYS =
-  'A district is here, but with other keys: name its own file with --key-file. If that file missed a step of a rotation: greenwave key repair.';
+  'A district was found, but it uses different keys: pass its key file with --key-file. ' +
+  'If that file missed a rotation step, run greenwave key repair.';
 
 type KeyFault = SealFault | 'sealed';
 
 const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...sealFaultText, sealed: SEALED_TEXT };
 
-/** What to do about messages of a district whose keys this command does not have. */
+/**
+ * Advice for the operator, keyed by the authentication failure that indicates a missing or wrong
+ * key.
+ */
 const REMEDIES: Readonly<Record<string, string>> = {
-  sealed: 'A district is here, but it uses keys: add --key-file FILE.',
+  sealed: 'A district was found, but it requires a key: add --key-file FILE.',
   'unknown key': OTHER_KEYS,
 } satisfies Partial<Record<KeyFault, string>>;
 
@@ -82,11 +86,11 @@ export class StatusListener implements Handlers {
 
   troubled(): void {}
 
-  /** What was rejected, as text for operators. */
+  /** Returns one message for the operator for each kind of rejection. */
   rejections(): string[] {
     return [...this.#faults].map(
       ([fault, count]) =>
-        REMEDIES[fault] ?? `${count} messages were not taken: ${FAULT_TEXTS[fault]}`,
+        REMEDIES[fault] ?? `${count} messages were rejected: ${FAULT_TEXTS[fault]}`,
     );
   }
 

@@ -15,13 +15,16 @@ import { INSECURE, isInsecure, type KeyOptions, keyringOf } from '../keys/keyrin
 import type { HeardNodes } from './heard-nodes.ts';
 import { StatusListener } from './status-listener.ts';
 
-/** How long before the end nodes are asked when their signals change. In milliseconds. */
+/**
+ * Forecasts are requested this long before the survey ends, so that they are still fresh when
+ * printed.
+ */
 const FORECAST_MS = 500;
 
 export interface Survey {
   readonly known: HeardNodes;
   readonly warnings: readonly string[];
-  /** What was not taken, and why. */
+  /** Descriptions of the rejected messages, with the reasons. */
   readonly rejections: readonly string[];
 }
 
@@ -54,7 +57,10 @@ export const surveyNodes = async (district: District, options: SurveyOptions): P
   return { known: listener.known, warnings, rejections: listener.rejections() };
 };
 
-/** Asks all nodes to announce themselves now. An observer is in no node's view. */
+/**
+ * Builds a request for all nodes to announce themselves immediately. The `observer` phase keeps the
+ * sender out of their membership views.
+ */
 const announcementRequest = (
   { name, timing, discovery }: District,
   address: Address,

@@ -14,11 +14,11 @@ interface PriorityCall {
 export interface PriorityResult {
   readonly index: number;
   readonly commitMs: number;
-  /** Null if the call expired before the green. */
+  /** The time until the green, or null if the call expired first. */
   readonly greenMs: number | null;
 }
 
-/** Commits the call, and waits for its green as long as the call is valid. */
+/** Commits a priority call, and waits for the green until the call expires. */
 export const requestPriority = async (
   observer: DistrictClient,
   call: PriorityCall,

@@ -9,11 +9,11 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { ObservedJournal } from './observed-journal.ts';
 import { type Joining, withObserver } from './observer.ts';
 
-/** How often φ is updated. In milliseconds. */
+/** Interval at which the suspicion level φ is updated. */
 const LOOK_MS = 500;
 /**
- * How long nodes report what their lamps show after each request, and how often they are asked, also
- * for their alarms. In milliseconds.
+ * How long nodes report their lamp status after each request, and how often the request is
+ * repeated. The request also covers alarms.
  */
 const FOLLOW_MS = 60_000;
 const ASK_MS = 10_000;
@@ -47,6 +47,6 @@ export const watchDistrict = async (
     clearInterval(looking);
     clearInterval(following);
   });
-  // Looking for the district takes a while, and can be stopped too.
+  // Race against `stopped`, so that the user can also cancel the slow search for the district.
   await Promise.race([stopped, watched]);
 };

@@ -1,22 +1,22 @@
 /**
- * Records of a store: a value as text with a checksum and the number of its write. What a disk
- * returns is accepted only if it is what was written, in the right order.
+ * The record format of a store: a JSON value with a checksum and a write sequence number. Together
+ * they let the store detect corrupt, missing or reordered data when it is read back.
  */
 import { crc32 } from 'node:zlib';
 
 export interface StoredRecord {
-  /** The number of the write that stored it; writes of a store are numbered from 1. */
+  /** The sequence number of the write that stored the record. A store numbers its writes from 1. */
   readonly write: number;
   readonly value: unknown;
 }
 
-/** `checksum write json`, on one line. */
+/** Encodes a record as one line: `checksum write json`. */
 export const recordText = ({ write, value }: StoredRecord): string => {
   const body = `${write} ${JSON.stringify(value)}`;
   return `${checksum(body)} ${body}`;
 };
 
-/** The record; undefined when the text is not what was once written. */
+/** Decodes a record. Returns undefined if the checksum does not match or the JSON is invalid. */
 export const readRecord = (text: string): StoredRecord | undefined => {
   const [sum = '', write = ''] = text.split(' ', 2);
   const body = text.slice(sum.length + 1);
@@ -24,7 +24,7 @@ export const readRecord = (text: string): StoredRecord | undefined => {
   try {
     return { write: Number(write), value: JSON.parse(body.slice(write.length + 1)) };
   } catch {
-    return undefined; // A checksum can also match by accident or forgery.
+    return undefined; // Invalid JSON can have a matching checksum, by collision or forgery.
   }
 };
 

@@ -1,11 +1,12 @@
 /**
- * Remembers the number of a store's last confirmed write in a file of its own. LevelDB drops what
- * it cannot read at the end of its log, because a crash may have interrupted that write. Only this
- * number tells whether the write was confirmed, and the loss is one that others rely on.
+ * Persists the sequence number of a store's last confirmed write in a separate file. LevelDB
+ * silently drops an unreadable tail of its log, because a crash may have interrupted that write.
+ * Only this number shows whether the dropped write had been confirmed, in which case peers rely on
+ * the lost data.
  *
- * The file has two slots, which are written by turns, so an interrupted write leaves the other one.
- * They have blocks of their own and never grow, so that a write costs one block and no change of
- * the file system. LevelDB leaves files alone whose names it does not know.
+ * The file has two slots that are written alternately, so an interrupted write leaves the other
+ * slot intact. Each slot occupies its own block and never grows, so an update costs one block write
+ * and no file system metadata change. LevelDB ignores files whose names it does not recognise.
  */
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -13,16 +14,21 @@ import { join } from 'node:path';
 import { readRecord, recordText } from './checksummed-record.ts';
 
 const FILE = 'CONFIRMED';
-/** Disks write whole blocks, of at most this many bytes. */
+/** The size of a slot: the largest block size that disks write as a unit. */
 const SLOT_BYTES = 4096;
 const SLOTS = [0, 1];
 
-/** A write is on the disk when it returns. Where the system has no such mode, `datasync` follows. */
+/**
+ * With `O_DSYNC`, a write is durable when it returns. Platforms without it call `datasync` instead.
+ */
 const { O_DSYNC = 0, O_RDWR } = constants;
 
 export class LastConfirmed {
   readonly #file: FileHandle;
-  /** The number of the last confirmed write; undefined when no slot can be read. */
+  /**
+   * The number of the last confirmed write when the file was opened, or undefined if neither slot
+   * is valid.
+   */
   readonly found: number | undefined;
   #slot: number;
 
@@ -34,7 +40,7 @@ export class LastConfirmed {
     this.found = last < 0 ? undefined : last;
   }
 
-  /** Opens the file in the folder of a store, and creates it when there is none. */
+  /** Opens the file in a store's directory, and creates it if it does not exist. */
   static async open(directory: string): Promise<LastConfirmed> {
     const path = join(directory, FILE);
     const file = await open(path, O_RDWR | O_DSYNC).catch((error: NodeJS.ErrnoException) => {
@@ -49,16 +55,19 @@ export class LastConfirmed {
     }
   }
 
-  /** Reserves both slots, and the file's name in its folder, before anything relies on them. */
+  /**
+   * Allocates both slots and syncs the file and its directory entry, before any write relies on
+   * them.
+   */
   async begin(directory: string, write: number): Promise<void> {
     for (const _ of SLOTS) await this.note(write);
     await this.#file.sync();
-    if (process.platform === 'win32') return; // Folders cannot be opened there.
+    if (process.platform === 'win32') return; // Windows cannot open a directory to sync it.
     const folder = await open(directory);
     await folder.sync().finally(() => folder.close());
   }
 
-  /** Resolves when the number is on the disk. Call it again only then. */
+  /** Records a confirmed write, and resolves when the number is durable. Calls must not overlap. */
   async note(write: number): Promise<void> {
     const slot = this.#slot;
     const text = recordText({ write, value: null }).padEnd(SLOT_BYTES);

@@ -1,16 +1,17 @@
 /**
- * Keeps a node's store on disk with classic-level: vote, log and snapshot survive the process.
+ * Persists a node's vote, log and snapshot on disk with classic-level.
  *
- * Writes are numbered, checksummed and synchronous. Requests that arrive during a write go into the
- * next batch. A write is confirmed when LevelDB has it on disk and its number is in the file of
- * `last-confirmed.ts`. A write that a crash interrupted was not confirmed to anybody, and LevelDB
- * drops it. Anything else that is missing or differs from what was written makes the store corrupt:
- * it is put aside, never repaired by guessing, and the node starts again with a new store id, as
- * another voter.
+ * Writes are numbered, checksummed and synced. Requests that arrive during a write go into the next
+ * batch. A write is confirmed once LevelDB has synced it and its number is in the file of
+ * `last-confirmed.ts`. A write that was interrupted by a crash was never confirmed, and LevelDB
+ * drops it. Any other missing or altered data means that the store is corrupt. A corrupt store is
+ * moved aside, never repaired by guessing, and the node restarts with a new store id as a new
+ * voter.
  *
- * Rejected: putting the number into the file while LevelDB still writes, because then a power cut
- * would look like a loss, and a district that loses its power would lose most of its voters; and
- * confirming one write during the next, which is slower, because the two wait for the same disk.
+ * Rejected alternatives:
+ * - Recording the number while LevelDB is still writing. A power cut would then look like data
+ *   loss, and a district-wide outage would cost most of the voters.
+ * - Confirming one write during the next. This is slower, because both wait for the same disk.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync } from 'node:fs';
@@ -29,35 +30,57 @@ import { LastConfirmed } from './last-confirmed.ts';
 import { OpeningAttempt } from './opening-attempt.ts';
 import { RecordIndex } from './record-index.ts';
 
-/** Creates a new store id. */
+/**
+ * Generates a random id for a new store. A voter is identified by its node id and its store id.
+ *
+ * @returns Eight hexadecimal digits.
+ */
 export const newStoreId = (): string => randomBytes(4).toString('hex');
 
 /**
- * The next incarnation on a store, or without one: later than the one that is `stored` and the one
- * that is `known` to others.
+ * Generates an incarnation number for a node that is starting. The number is based on the wall
+ * clock, and exceeds both arguments.
+ *
+ * @param known The newest incarnation of this node that peers have seen, if any.
+ * @param stored The incarnation in the node's store, if it has one.
+ * @returns The new incarnation number.
+ * @example
+ * ```ts
+ * const store = volatileStore({ id: newStoreId(), incarnation: newIncarnation() });
+ * ```
  */
 export const newIncarnation = (known?: number, stored?: number): number =>
   nextIncarnation({ stored, known, wallMs: Date.now(), draw: Math.random() });
 
 type Level = ClassicLevel<string, string>;
-/** Receives what an operator should know, and the alarm that stands from then on, if there is one. */
+/** Receives a message for the operator and, optionally, an alarm to raise. */
 type Tell = (message: string, alarm?: AlarmKind) => void;
 
-/** Another process uses the store. */
+/** Thrown when another process has the store open. */
 export class StoreInUseError extends OperatorError {
   override readonly name = 'StoreInUseError';
 }
 
-/** The contents of the store are not what was written. */
+/** Thrown when the contents of the store differ from what was written. */
 class CorruptError extends Error {
   override readonly name = 'CorruptError';
 }
 
 /**
- * Opens the store in `directory`, and creates it when there is none. A corrupt store is put aside,
- * and without a usable directory the node works in memory. Both are reported, and the node runs all
- * the same, because its lamps must. Throws `StoreInUseError` when another process uses the store. The
- * new incarnation is later than one that is `known` to others.
+ * Opens a LevelDB store on disk, and creates it if it does not exist. A corrupt store is moved
+ * aside and replaced by an empty one. If the directory is unusable, an in-memory store is returned.
+ * Both cases are reported rather than thrown, because the node must keep running its lamps.
+ *
+ * @param directory The directory of the store.
+ * @param report Receives messages for the operator, with an alarm if a later write fails.
+ * @param known The newest incarnation of this node that peers have seen, if any. The store's new
+ * incarnation exceeds it.
+ * @returns The open store.
+ * @throws `OperatorError` if another process is using the store.
+ * @example
+ * ```ts
+ * const store = await openLevelStore('data/n1', (message) => console.error(message));
+ * ```
  */
 export const openLevelStore = async (directory: string, trouble: Tell, known?: number) => {
   try {
@@ -69,28 +92,28 @@ export const openLevelStore = async (directory: string, trouble: Tell, known?: n
       const aside = `${directory}.corrupt-${Date.now()}`;
       renameSync(directory, aside);
       trouble(
-        `the store ${directory} is corrupt (${reason}) and was put aside as ${aside}; ` +
-          'this node begins anew, as another voter',
+        `the store ${directory} is corrupt (${reason}) and was moved to ${aside}; ` +
+          'this node starts with an empty store, as a new voter',
       );
       return open(directory, trouble, known);
     }
     trouble(
-      `${directory} cannot be used as a store: ${reason}; this node runs its lamps, but keeps ` +
-        'nothing and will be another voter after its next start',
+      `${directory} cannot be used as a store: ${reason}; this node runs its lamps but persists ` +
+        'nothing, and will be a new voter after its next restart',
     );
     return volatileStore({ id: newStoreId(), incarnation: newIncarnation(known) });
   }
 };
 
-/** Whether there is a store in this folder. */
+/** Returns true if the directory contains a store. */
 export const hasStore = (directory: string): boolean => existsSync(join(directory, 'CURRENT'));
 
 /**
- * Opens an existing store for an operator. Throws `OperatorError` when there is none that can be
- * trusted.
+ * Opens an existing store for an operator command. Throws an `OperatorError` if the store is
+ * missing, corrupt or otherwise unusable.
  */
 export const openStoreThatIs = async (directory: string, trouble: Tell): Promise<Store> => {
-  if (!hasStore(directory)) throw new OperatorError(`${directory} is no store`);
+  if (!hasStore(directory)) throw new OperatorError(`${directory} does not contain a store`);
   try {
     return await open(directory, trouble);
   } catch (error) {
@@ -101,7 +124,8 @@ export const openStoreThatIs = async (directory: string, trouble: Tell): Promise
 const open = async (directory: string, trouble: Tell, known?: number): Promise<Store> => {
   makeFolder(directory);
   const attempt = new OpeningAttempt(directory);
-  if (attempt.isHopeless) throw new CorruptError('LevelDB crashed whenever it opened the store');
+  if (attempt.isHopeless)
+    throw new CorruptError('LevelDB crashed repeatedly while opening the store');
   const db: Level = new ClassicLevel(directory, { valueEncoding: 'utf8' });
   let confirmed: LastConfirmed | undefined;
   try {
@@ -110,7 +134,8 @@ const open = async (directory: string, trouble: Tell, known?: number): Promise<S
     attempt.end();
     confirmed = await LastConfirmed.open(directory);
     assertComplete(found, confirmed);
-    // A store of an earlier release has no such file. From now on a missing one is a loss.
+    // Stores from earlier releases have no `CONFIRMED` file. Create it now; from then on, a missing
+    // file means data loss.
     if (!found.isSummed) await confirmed.begin(directory, found.lastWrite);
     const id = found.meta?.id ?? newStoreId();
     const incarnation = newIncarnation(known, found.meta?.incarnation);
@@ -136,7 +161,7 @@ const open = async (directory: string, trouble: Tell, known?: number): Promise<S
   }
 };
 
-/** What this program stores under each key. */
+/** The values in the store, by key. */
 interface Kept {
   meta?: { id: string; incarnation: number };
   group?: NonNullable<Stored['group']>;
@@ -152,14 +177,14 @@ interface Found {
   readonly recovered: Stored;
   readonly index: RecordIndex;
   readonly lastWrite: number;
-  /** The store has a checksum over all records. Those of earlier releases have none. */
+  /** True if the store has a checksum over all records. Stores from earlier releases have none. */
   readonly isSummed: boolean;
 }
 
 /** The key of the checksum over all other records. */
 const SUM = 'sum';
 
-/** Reads everything. Throws `CorruptError` unless all of it is as it was written. */
+/** Reads and verifies all records. Throws a `CorruptError` if any record is missing or altered. */
 const recover = async (db: Level): Promise<Found> => {
   const kept: Record<string, unknown> = {};
   const [keys, entries]: [string[], Entry[]] = [[], []];
@@ -185,13 +210,14 @@ const recover = async (db: Level): Promise<Found> => {
     head?: number;
   };
   const first = Number((keys[0] ?? logKey(1)).slice('log/'.length));
-  if ((head ?? 0) !== lastWrite) throw new CorruptError(`write ${lastWrite} is not the last`);
+  if ((head ?? 0) !== lastWrite)
+    throw new CorruptError(`the head record does not match the last write (${lastWrite})`);
   if (keys.some((key, k) => key !== logKey(first + k)) || first > (base?.index ?? 0) + 1) {
-    throw new CorruptError('entries of the log are missing');
+    throw new CorruptError('log entries are missing');
   }
-  // An earlier release that has used the store since did not renew the checksum.
+  // Verify the store checksum only if it is current, because earlier releases do not update it.
   if (sum?.write === lastWrite && sum.value !== index.sum) {
-    throw new CorruptError('records of earlier writes are missing');
+    throw new CorruptError('records from earlier writes are missing');
   }
   const log = { base: base ?? null, first, entries };
   const recovered = {
@@ -206,21 +232,24 @@ const recover = async (db: Level): Promise<Found> => {
 };
 
 /**
- * Throws `CorruptError` when the store lacks a confirmed write, or when that cannot be told.
- * Further writes may follow the last confirmed one, if a crash came between.
+ * Throws a `CorruptError` if the store lacks a confirmed write, or if that cannot be determined.
+ * Writes after the last confirmed one are allowed, because a crash can occur between a write and
+ * its confirmation.
  */
 const assertComplete = (
   { lastWrite, isSummed }: Found,
   { found: confirmed }: LastConfirmed,
 ): void => {
   if (confirmed === undefined) {
-    if (isSummed) throw new CorruptError('the number of its last confirmed write is lost');
+    if (isSummed) throw new CorruptError('the number of the last confirmed write is missing');
   } else if (confirmed > lastWrite) {
-    throw new CorruptError(`it ends with write ${lastWrite}, but ${confirmed} were confirmed`);
+    throw new CorruptError(
+      `the last stored write is ${lastWrite}, but write ${confirmed} was confirmed`,
+    );
   }
 };
 
-/** The range of all keys that this program writes. */
+/** A key range that covers every key in the store. */
 const EVERYTHING = { from: '', until: '~' };
 
 interface Disk {
@@ -243,7 +272,7 @@ class Writer {
     this.#lastWrite = lastWrite;
   }
 
-  /** Stores this incarnation before it promises anything. */
+  /** Persists the new incarnation before the node can make any promise to its peers. */
   begin(meta: { id: string; incarnation: number }): Promise<void> {
     return this.#put([{ puts: [{ key: 'meta', value: meta }], removes: [] }]);
   }
@@ -262,7 +291,7 @@ class Writer {
 
   async #drain(): Promise<void> {
     this.#isWriting = true;
-    // Requests of the same turn of the event loop go into the same batch.
+    // Yield once, so that requests from the same event loop turn go into the same batch.
     await Promise.resolve();
     while (this.#waiting.length > 0 && !this.#isClosed) {
       const together = this.#waiting;
@@ -278,14 +307,15 @@ class Writer {
   }
 
   /**
-   * Nothing is acknowledged that is not on disk, and nothing is written after a gap. Pending writes
-   * never complete, so the node votes and acknowledges no more.
+   * Stops all writing after a failure, so that nothing is acknowledged without being durable and
+   * nothing is written after a gap. Pending writes never complete, so the node stops voting and
+   * acknowledging entries.
    */
   #giveUp(error: unknown): void {
     this.#isClosed = true;
     this.#disk.trouble(
-      `the store cannot be written, so this node votes no more: ${reasonOf(error)}; ` +
-        'make room or mend the disk, then start the node again',
+      `the store cannot be written, so this node has stopped voting: ${reasonOf(error)}; ` +
+        'free up space or repair the disk, then restart the node',
       'storeFailed',
     );
   }
@@ -293,7 +323,8 @@ class Writer {
   async #put(batches: readonly Batch[]): Promise<void> {
     const write = this.#lastWrite + 1;
     const head = { puts: [{ key: 'head', value: write }], removes: [] };
-    // As atomic as a list of operations, of which classic-level would copy each.
+    // A chained batch is as atomic as an array of operations, and avoids the copy that
+    // classic-level makes of each array element.
     const operations = this.#disk.db.batch();
     for (const { puts, removes } of [...batches, head]) {
       for (const { from, until } of removes) {
@@ -311,7 +342,9 @@ class Writer {
   }
 }
 
-/** Whether another process has the store open. LevelDB allows only one at a time. */
+/**
+ * Returns true if the error means that another process has the store open. LevelDB allows only one.
+ */
 const isLocked = (error: unknown): boolean => {
   const { code, cause } = error as NodeJS.ErrnoException;
   return code === 'LEVEL_LOCKED' || (cause !== undefined && isLocked(cause));
@@ -319,12 +352,13 @@ const isLocked = (error: unknown): boolean => {
 
 const isCorruption = (error: unknown): boolean => {
   const { code, cause, message } = error as { code?: string; cause?: unknown; message: string };
-  // Files of the store name each other and places in each other. A damaged reference leads nowhere.
+  // LevelDB's files refer to each other by name and offset, so a corrupt reference surfaces as an
+  // I/O error.
   const isLost = code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
   return code === 'LEVEL_CORRUPTION' || isLost || (cause !== undefined && isCorruption(cause));
 };
 
-/** The reason of a failure, as text for an operator. */
+/** Describes the cause of a store failure for the operator. */
 const reasonOf = (error: unknown): string => {
   const { code, cause, message, syscall } = error as NodeJS.ErrnoException;
   if (code === 'LEVEL_LOCKED') return 'another process is using it';

@@ -1,14 +1,14 @@
 /**
- * Creates a new cluster of one node from a single store, for when a majority of a district's voters
- * is lost for good. The new cluster is of the next generation, so all others yield to it
- * (`protocol/cluster/group-name.ts`).
+ * Creates a new single-node cluster from one store, after a majority of a district's voters has
+ * been lost permanently. The new cluster has the next generation number, so all other clusters
+ * merge into it (`protocol/cluster/group-name.ts`).
  *
- * It keeps the whole log of the store, committed or not, because a single store cannot tell the
- * difference (as with etcd's `--force-new-cluster`). Entries that this store never received are
- * lost.
+ * The store's entire log is kept, including uncommitted entries, because a single store cannot
+ * determine which entries were committed (as with etcd's `--force-new-cluster`). Entries that this
+ * store never received are lost.
  *
- * Rejected: reducing the voters of the old cluster by hand, which two operators could do
- * differently.
+ * Rejected alternative: manually removing voters from the old cluster, which two operators could do
+ * inconsistently.
  */
 
 import type { Snapshot } from '../../machines/consensus/replica-state.ts';
@@ -17,12 +17,15 @@ import type { Stored } from '../../machines/stored-state.ts';
 import { groupName, rankOf } from '../../protocol/cluster/group-name.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
 
-/** The contents of a store, as an operator wants to see them. */
+/** A summary of a store's contents for the operator. */
 export interface Holding {
-  /** Empty when there is none. */
+  /** The cluster's name, or an empty string if the store belongs to no cluster. */
   readonly group: string;
   readonly generation: number;
-  /** The end of the log, and the index of the last snapshot, which is certainly committed. */
+  /**
+   * The term and index of the last log entry, and the index of the last snapshot, which is known to
+   * be committed.
+   */
   readonly lastTerm: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
@@ -31,7 +34,7 @@ export interface Holding {
   readonly plan: string | null;
 }
 
-/** The state after every entry of the log. */
+/** Applies all log entries, committed or not, and returns the resulting snapshot. */
 const endOf = ({ group, log: { base, first, entries } }: Stored): Snapshot => {
   const start = base ?? { index: 0, term: 0, state: initialState(group?.voters ?? []) };
   const rest = entries.slice(Math.max(0, start.index + 1 - first));
@@ -58,16 +61,17 @@ export const holdingOf = (stored: Stored): Holding => {
 };
 
 /**
- * The contents of the new store of `node`: a cluster of the next generation with this node alone.
- * `isByFile`: its contract is that of the district files again, and is in no log.
+ * Builds the contents of a recovered store: a next-generation cluster with `self` as its only
+ * voter. If `isByFile` is true, the committed cluster configuration is discarded, so the district
+ * file applies.
  */
 export const recovered = (stored: Stored, self: Voter, isByFile = false) => {
   const { index, term, state } = endOf(stored);
-  // A ballot that was under way counts like a cluster, because it may have succeeded elsewhere.
+  // An accepted bootstrap ballot counts as a cluster, because it may have succeeded on other nodes.
   const former = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = rankOf(former).generation + 1;
   const group = groupName({ generation, founders: 1, ...self, round: index });
-  // Rights of way belonged to the old cluster. The new one grants none before they have expired.
+  // Discard the old cluster's rights of way. The new cluster grants none until they have expired.
   const { timescales: _, entered: __, rights: ___, contract: agreed, ...rest } = state;
   const kept: State = { ...rest, ...(agreed && !isByFile && { contract: agreed }) };
   const base: Snapshot = { index, term, state: { ...kept, voters: [self] } };

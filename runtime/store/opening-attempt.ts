@@ -1,29 +1,31 @@
 /**
- * Counts the attempts to open a store that ended the process. LevelDB stops the whole process when
- * it reads certain damaged tables, and would do so at every start.
+ * Counts the attempts to open a store that crashed the process. LevelDB aborts the process when it
+ * reads certain corrupt tables, which would otherwise cause a crash loop.
  *
- * Each attempt makes a file longer, and removes it when the store has been read. A power cut can
- * leave the file behind too, so the second attempt is not the last one.
+ * Each attempt appends one byte to a marker file, and removes the file once the store has been
+ * read. A power cut can also leave the file behind, so a single interrupted attempt does not mark
+ * the store as corrupt.
  *
- * Rejected: checking the tables before LevelDB reads them, which takes a second reader of its
- * format; and opening the store in another process first, which costs every start a process.
+ * Rejected alternatives: validating the tables before LevelDB reads them, which requires a second
+ * parser for its format; and opening the store in a child process first, which adds a process to
+ * every start.
  */
 import { appendFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 const FILE = 'OPENING';
-/** After this many crashes the store is given up. */
+/** Number of crashes after which the store is treated as corrupt. */
 const CRASHES_MAX = 2;
 
 export class OpeningAttempt {
   readonly #path: string;
-  /** Earlier attempts ended the process too often. */
+  /** True if earlier attempts to open the store crashed the process too often. */
   readonly isHopeless: boolean;
 
   constructor(directory: string) {
     this.#path = join(directory, FILE);
     this.isHopeless = (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) >= CRASHES_MAX;
-    // On a disk that cannot be written, LevelDB says why.
+    // Ignore write errors here, because LevelDB reports an unwritable disk with a proper message.
     ignoreErrors(() => appendFileSync(this.#path, '.'));
   }
 
@@ -36,6 +38,6 @@ const ignoreErrors = (change: () => void): void => {
   try {
     change();
   } catch {
-    // Nothing depends on this file but the number of crashes that are borne.
+    // The marker file affects only the crash count, so a failure to update it is harmless.
   }
 };

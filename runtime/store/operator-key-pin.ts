@@ -1,7 +1,7 @@
 /**
- * Remembers beside the store which operators' key its node last ran with, and asks for that key
- * when the store is recovered. File modes keep other users out. This check keeps somebody who has
- * only the nodes' key from creating a cluster to which all others yield.
+ * Records next to the store which operator key its node last ran with, and requires that key to
+ * recover the store. File permissions keep out other users. This check also prevents someone who
+ * has only the node key from creating a cluster into which all others would merge.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ import type { KeyOptions } from '../keys/keyring.ts';
 const fileIn = (data: string): string => join(data, 'OPERATORS');
 
 /**
- * Stores the name of the operators' key, or that there is none. `trouble` is called when that
- * fails.
+ * Records the id of the operator key, or removes the record if there is no such key. Failures are
+ * passed to `report`.
  */
 export const noteOperators = (
   data: string,
@@ -26,11 +26,13 @@ export const noteOperators = (
     if (name === undefined) rmSync(fileIn(data), { force: true });
     else writeFileSync(fileIn(data), `${name}\n`, { mode: 0o600 });
   } catch (error) {
-    trouble(`${writeFailure(fileIn(data), error)}; recover will ask for no key`);
+    trouble(
+      `${writeFailure(fileIn(data), error)}; greenwave recover will not require the operator key`,
+    );
   }
 };
 
-/** Throws unless the owner of this keyring may recover the store. */
+/** Throws unless the keyring is authorised to recover the store. */
 export const assertOperatorOf = (
   data: string,
   keyring: Keyring | undefined,
@@ -44,13 +46,13 @@ export const assertOperatorOf = (
     keyring === undefined
       ? ''
       : isLimited
-        ? ', and this one has limits'
+        ? ', but the given key is a limited key'
         : keyring.isOperator
-          ? ', and not this one'
-          : ', and this is one of nodes';
+          ? ', but the given key is a different operator key'
+          : ', but the given key is a node key';
   throw new OperatorError(
-    `${data} is of a district whose operators have a key${why}: name theirs with --key-file; ` +
-      'where it is lost, --insecure does without',
+    `recovering ${data} requires the district's operator key${why}: pass it with --key-file; ` +
+      'if it is lost, use --insecure to skip this check',
   );
 };
 
@@ -59,9 +61,10 @@ const noted = (data: string): string | undefined => {
     return readFileSync(fileIn(data), 'utf8').trim();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // A file that exists but cannot be read means that operators have a key.
+    // Fail closed: a pin file that exists but cannot be read still means that an operator key is
+    // required.
     if (code !== 'ENOENT')
-      throw new OperatorError(`${fileIn(data)}: cannot be read: ${causeOf(error)}`);
+      throw new OperatorError(`${fileIn(data)} cannot be read: ${causeOf(error)}`);
     return undefined;
   }
 };

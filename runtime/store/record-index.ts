@@ -1,16 +1,22 @@
 /**
- * Which records a store should hold: their keys, and a checksum over all of them. LevelDB skips
- * blocks of its log that it cannot read and goes on after them. Each record that is left is then
- * valid, and only the whole shows that some are missing or old.
+ * Tracks the keys that a store should contain, and a checksum over all its records. LevelDB skips
+ * unreadable blocks in its log and continues after them. Every remaining record is then valid on
+ * its own, so only a checksum over the whole store reveals missing or stale records.
  */
 import { hash as digest } from 'node:crypto';
 
-/** The checksum is a sum of hashes of 48 bits, so that it follows each change at once. */
+/**
+ * The modulus of the store checksum. The checksum is a sum of 48-bit hashes, so it can be updated
+ * incrementally.
+ */
 const SUM_END = 2 ** 48;
 
 export class RecordIndex {
   readonly #hashes = new Map<string, number>();
-  /** The greatest log key ever noted. Most removals lie beyond it and cost nothing. */
+  /**
+   * The highest log key ever added. Most range removals start above it, and can return without a
+   * scan.
+   */
   #lastKey = '';
   #sum = 0;
 
@@ -18,10 +24,10 @@ export class RecordIndex {
     return this.#sum;
   }
 
-  /** Notes that `text` is stored under `key`, instead of what was there. */
+  /** Records that `text` is stored under `key`, replacing any previous record. */
   put(key: string, text: string): void {
     this.#remove(key);
-    // A record begins with its own checksum and number, so the rest need not be hashed again.
+    // Hash only the record's own checksum and write number, which already cover the rest of it.
     const hash = hashOf(`${key} ${text.slice(0, text.indexOf(' ', text.indexOf(' ') + 1))}`);
     this.#hashes.set(key, hash);
     this.#sum = (this.#sum + hash) % SUM_END;

@@ -1,6 +1,6 @@
 /**
  * Inspects the store of a stopped node, and rewrites it as a single-voter cluster after the
- * permanent loss of a majority. `new-group.ts` computes the new contents.
+ * permanent loss of a majority. `new-cluster.ts` computes the new contents.
  */
 
 import type { Store } from '../../actors/storage.ts';
@@ -23,7 +23,9 @@ export interface RecoveryResult extends Holding {
   readonly recovered?: { readonly group: string; readonly store: string };
 }
 
-/** Returns what the store holds and, with `yes`, makes it a cluster of its own. */
+/**
+ * Returns a summary of the store. With `yes`, also rewrites the store as a new single-node cluster.
+ */
 export const recover = async (
   node: string,
   { data, yes, byFile }: RecoveryOptions,
@@ -37,7 +39,7 @@ export const recover = async (
     const holding = { ...holdingOf(store.recovered), store: store.id };
     if (holding.group === '' && !store.recovered.ballot?.accepted) {
       throw new OperatorError(
-        `${data} holds no group, so there is nothing to recover: start ${node}`,
+        `${data} belongs to no cluster, so there is nothing to recover: start ${node} normally`,
       );
     }
     if (!yes) return holding;
