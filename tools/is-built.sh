@@ -1,5 +1,5 @@
-# Succeeds if the last build came to its end and no source has changed since, so that `npm start`
-# need not build again. It is no TypeScript because it runs before anything is built.
+# Succeeds if the last build completed and no source file has changed since, so that `npm start` can
+# skip the build. This is a shell script because it runs before any TypeScript is compiled.
 first=dist/index.d.ts
 last=dist/page/centre.html
 [ -f "$first" ] && [ "$last" -nt "$first" ] || exit 1

@@ -1,7 +1,7 @@
 /**
- * Measures what the admission of messages costs: accepted datagrams, with and without keys, beside
- * rejected ones. All kinds take turns within one run, so that their ratios can be compared.
- * Rejections are logged once a second only.
+ * Measures the time that message admission takes for accepted and rejected datagrams, with and
+ * without authentication keys. All kinds of datagram are interleaved within one run, so that their
+ * ratios are comparable. The rejection log reports at most once per second.
  */
 
 import { nothingStored } from '../../actors/storage.ts';
@@ -16,26 +16,28 @@ import { Keyring, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
 import type { Origin } from '../../transport/transport.ts';
 
 /**
- * Datagrams in a turn. They are few, because a busy machine takes the processor away within
+ * Number of datagrams per batch. Batches are small because a busy host preempts the process within
  * milliseconds.
  */
 const COUNT = 50;
 const TURNS = 600;
-/** Turns at the beginning that only warm up the compiler. */
+/** Number of initial rounds that warm up the JIT compiler and are not recorded. */
 const WARM = 150;
 
-/** The goal for the cost of a rejected datagram, relative to that of an accepted one. */
+/** Maximum cost of a rejected datagram, as a multiple of the cost of an accepted one. */
 const RATIO_MAX = 2;
-/** The same for a datagram that makes the parser throw or build deeply nested arrays. */
+/**
+ * Maximum cost ratio for a datagram that makes the JSON parser throw or build deeply nested arrays.
+ */
 const UNPARSABLE_RATIO_MAX = 6;
 
 export interface AdmissionCost {
   readonly what: string;
   readonly isRejected: boolean;
   readonly hasKeys: boolean;
-  /** The goal for the cost of a rejection, relative to that of an accepted datagram. */
+  /** Maximum cost of a rejection, as a multiple of the cost of an accepted datagram. */
   readonly ratioMax: number;
-  /** The cost of one datagram in each turn. In microseconds. */
+  /** Mean time per datagram in each round, in microseconds. */
   readonly values: readonly number[];
 }
 
@@ -68,8 +70,7 @@ let counter = 0;
 const bytesOf = (payload: object = {}): Uint8Array => {
   counter += 1;
   const sender = { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 1 };
-  // An acknowledgement: other nodes wait for these, so they are accepted at any rate at which they
-  // can be sent.
+  // Uses an acknowledgement because it is not rate-limited: other nodes wait for acknowledgements.
   const ack: Message = { type: 'replica.ack', term: 1, store: 's2', index: 0 };
   return encode({ ...ack, ...payload } as Message, sender);
 };
@@ -96,19 +97,19 @@ interface Kind extends Omit<AdmissionCost, 'values' | 'ratioMax'> {
   readonly make: () => Uint8Array;
 }
 
-/** The kinds of datagrams. They are generated again for each turn. */
+/** The kinds of datagram to measure. A new batch of each kind is generated in every round. */
 const kinds: readonly Kind[] = [
-  { what: 'heard', isRejected: false, hasKeys: false, make: () => bytesOf() },
-  { what: 'no JSON', ...unparsable, make: () => bytesOf().fill(0x41, 3, 9) },
-  { what: 'no JSON at its end', ...unparsable, make: () => broken(-2, 0x41) },
-  { what: 'no UTF-8', ...unparsable, make: () => broken(12, 0xff) },
+  { what: 'accepted', isRejected: false, hasKeys: false, make: () => bytesOf() },
+  { what: 'invalid JSON', ...unparsable, make: () => bytesOf().fill(0x41, 3, 9) },
+  { what: 'invalid JSON at the end', ...unparsable, make: () => broken(-2, 0x41) },
+  { what: 'invalid UTF-8', ...unparsable, make: () => broken(12, 0xff) },
   {
-    what: 'too deep',
+    what: 'nested too deeply',
     ...unparsable,
     make: () => changed('"index":0', `"index":${'['.repeat(40)}${']'.repeat(40)}`),
   },
   {
-    what: 'prototype',
+    what: 'prototype key',
     isRejected: true,
     hasKeys: false,
     make: () => changed('"index":0', '"__proto__":{}'),
@@ -131,9 +132,14 @@ const kinds: readonly Kind[] = [
     hasKeys: false,
     make: () => bytesOf({ term: -1 }),
   },
-  { what: 'term ahead', isRejected: true, hasKeys: false, make: () => bytesOf({ term: 2 ** 50 }) },
-  { what: 'heard', isRejected: false, hasKeys: true, make: () => ours.seal(bytesOf(), 'node') },
-  { what: 'unsealed', isRejected: true, hasKeys: true, make: () => bytesOf() },
+  {
+    what: 'term too far ahead',
+    isRejected: true,
+    hasKeys: false,
+    make: () => bytesOf({ term: 2 ** 50 }),
+  },
+  { what: 'accepted', isRejected: false, hasKeys: true, make: () => ours.seal(bytesOf(), 'node') },
+  { what: 'unauthenticated', isRejected: true, hasKeys: true, make: () => bytesOf() },
   {
     what: 'unknown key',
     isRejected: true,
@@ -141,7 +147,7 @@ const kinds: readonly Kind[] = [
     make: () => theirs.seal(bytesOf(), 'node'),
   },
   { what: 'forged', isRejected: true, hasKeys: true, make: forged },
-  { what: 'said again', isRejected: true, hasKeys: true, make: () => again },
+  { what: 'replayed', isRejected: true, hasKeys: true, make: () => again },
 ];
 
 const admissionWith = (hasKeys: boolean): Admission => {
@@ -160,7 +166,7 @@ const admissionWith = (hasKeys: boolean): Admission => {
   const logEnd = () => 0;
   const gate = new Admission({ node: input, decode, rejections, keyed, now, logEnd, repeated });
   gate.group = 'g';
-  // The sender has to be known, so that its multicast messages are accepted too.
+  // Registers the sender first, because multicast messages are accepted only from known peers.
   gate.admit(hasKeys ? ours.seal(bytesOf(), 'node') : bytesOf(), byConnection);
   gate.joined('n2', 1);
   return gate;
@@ -171,7 +177,8 @@ export const admissionCosts = (turns = TURNS): AdmissionCost[] => {
   const gates = kinds.map(({ hasKeys }) => admissionWith(hasKeys));
   for (let turn = 0; turn < WARM + turns; turn += 1) {
     for (let place = 0; place < kinds.length; place += 1) {
-      // Each turn begins with another kind, because garbage is collected at regular intervals.
+      // Rotates the order in each round, so that periodic garbage collection does not always affect
+      // the same kind of datagram.
       const k = (place + turn * 7) % kinds.length;
       const { make } = kinds[k] as Kind;
       const gate = gates[k] as Admission;

@@ -1,9 +1,9 @@
 /**
- * One node of a benchmark, in a process of its own: a real node without lamps. It receives its
- * orders over IPC, and reports what it measures.
+ * Entry point of a benchmark node: a real node without a lamp driver, in its own process. It
+ * receives requests and reports measurements over IPC.
  *
- * `--compare` runs the baseline revision's own copy of this program, so the options and IPC messages
- * must stay compatible with earlier revisions.
+ * `--compare` runs the baseline revision's own copy of this program, so the options and IPC
+ * messages must stay compatible with earlier revisions.
  */
 
 import { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
@@ -18,13 +18,13 @@ import { udpTcp } from '../../transport/udp-tcp.ts';
 export interface BenchNodeOptions {
   readonly id: string;
   readonly district: unknown;
-  /** The folder of the store. Without it the node stores nothing. */
+  /** Directory of the store. If omitted, the node uses an in-memory store. */
   readonly data?: string;
-  /** The inspector to which it streams. */
+  /** URL of the inspector that the node streams to. */
   readonly inspect?: string;
 }
 
-/** Orders that a benchmark gives to a node. */
+/** IPC request from the benchmark to a node. */
 export type Order =
   | {
       readonly kind: 'load';
@@ -34,7 +34,7 @@ export type Order =
     }
   | { readonly kind: 'bytes' | 'cost' };
 
-/** Reports of a node. */
+/** IPC message from a node to the benchmark. */
 export type Report =
   | {
       readonly kind: 'elected';
@@ -50,7 +50,7 @@ export type Report =
     }
   | { readonly kind: 'loaded'; readonly seconds: number; readonly latenciesMs: number[] }
   | { readonly kind: 'bytes'; readonly id: string; readonly said: number }
-  /** Processor time and bus events of this process since its start. */
+  /** CPU time and number of bus events since the process started. */
   | {
       readonly kind: 'cost';
       readonly id: string;
@@ -64,7 +64,7 @@ interface Inspected {
   readonly node: string;
 }
 
-/** Streams as `greenwave node --inspect` does. */
+/** Creates a feed that streams to an inspector, like `greenwave node --inspect`. */
 const inspectorOn = ({ url, district, node }: Inspected): InspectorFeed => {
   const trouble = (message: string) => void process.stderr.write(`${message}\n`);
   const outlet = new InspectorStream({ url, name: `${district}/${node}`, trouble });
@@ -106,19 +106,17 @@ const node = createNode({
 });
 if (inspector) node.watch(inspector.observe);
 
-/**
- * The commands of this node that are not committed yet, with the time at which each was proposed.
- */
+/** Proposal time of each uncommitted command of this node, by plan id. */
 const asked = new Map<string, number>();
 let loaded: (() => void) | undefined;
 let loads = 0;
 const latenciesMs: number[] = [];
-/** What was last reported as committed. */
+/** Term and plan size of the last reported commit. */
 let told = '';
 
 /**
- * Reports the first commit of a term, and the first of a plan for more or fewer intersections. The
- * node would pay for more reports, and those of other systems make none.
+ * Reports a commit only if the term or the number of intersections in the plan has changed.
+ * Reporting every commit would add overhead that the other benchmarked systems do not have.
  */
 const tellCommitted = (term: number, planned: number) => {
   const news = `${term} ${planned}`;
@@ -144,12 +142,12 @@ node.watch((event) => {
 });
 
 /**
- * A command that was lost with a leader is proposed again after this time, which counts in its
- * latency.
+ * Delay before an uncommitted command is proposed again, for example after a leader change. The
+ * delay counts towards the command's latency.
  */
 const AGAIN_MS = 2000;
 
-/** Keeps `inFlight` commands under way until `count` are committed. */
+/** Keeps `inFlight` commands outstanding until `count` commands are committed. */
 const load = (plan: Plan, count: number, inFlight: number) => {
   const startMs = performance.now();
   latenciesMs.length = 0;
@@ -171,7 +169,7 @@ const load = (plan: Plan, count: number, inFlight: number) => {
     clearInterval(again);
     tell({ kind: 'loaded', seconds: (performance.now() - startMs) / 1000, latenciesMs });
   };
-  // The next command waits until the bus has finished the event that made room for it.
+  // Defers the next proposal until the event bus has finished dispatching the commit event.
   loaded = () => setImmediate(more);
   more();
 };

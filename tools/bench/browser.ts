@@ -1,6 +1,6 @@
 /**
- * A real Chromium and a plain static server for the built page, for measurements, pictures and
- * tests. The browser comes inside a package, so nothing has to be downloaded when it is needed.
+ * Launches Chromium and serves the built web UI for benchmarks, screenshots and tests. The browser
+ * binary is bundled in an npm package, so nothing is downloaded at run time.
  */
 import { once } from 'node:events';
 import { createReadStream, existsSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { installed } from '../../runtime/files/installation.ts';
 export const launch = async (): Promise<Browser> =>
   playwright.launch({
     executablePath: await chromium.executablePath(),
-    // A container offers Chromium neither a sandbox nor a GPU.
+    // Chromium's sandbox and the GPU are unavailable in containers.
     args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'],
     headless: true,
   });
@@ -31,11 +31,11 @@ export interface Site {
   readonly close: () => void;
 }
 
-/** Serves the page as any static server would. */
+/** Serves the built web UI as static files on a free port of 127.0.0.1. */
 export const serveStatic = async (): Promise<Site> => {
   const folder = installed('dist/page');
   if (!existsSync(join(folder, 'index.html'))) {
-    throw new Error('the page is not built: npm run build:page');
+    throw new Error('the web UI is not built; run "npm run build:page"');
   }
   const server = createServer(({ url = '/' }, response) => {
     const { pathname } = new URL(url, 'http://here');

@@ -1,6 +1,6 @@
 /**
- * A cluster of benchmark nodes: starts their processes, waits until they have committed a plan, and
- * kills nodes.
+ * Controls a cluster of benchmark node processes: starts them, waits for them to commit a plan,
+ * applies load and kills nodes.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { EventEmitter } from 'node:events';
@@ -15,18 +15,18 @@ import { newFolder, removeFolder } from './processes/scratch.ts';
 import type { Revision } from './revision.ts';
 
 const WAIT_MS = 60_000;
-/** How long a node that was started again may take to be admitted. */
+/** Time allowed for a restarted node to rejoin the cluster. */
 const REJOIN_MS = 1500;
 
 export interface ClusterOptions {
   readonly port: number;
   readonly isDurable: boolean;
-  /** The inspector to which all nodes stream. */
+  /** URL of the inspector that all nodes stream to. */
   readonly inspect?: string;
   readonly revision: Revision;
 }
 
-/** What a node has taken since its start. */
+/** CPU time and number of bus events of a node since it started. */
 export interface NodeCost {
   readonly cpuMicros: number;
   readonly events: number;
@@ -66,13 +66,16 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     });
   }
 
-  /** Resolves with the first report that `is` accepts. */
+  /** Resolves with the first report of the given kind that satisfies `predicate`. */
   report<K extends Report['kind']>(
     kind: K,
     is: (report: Extract<Report, { kind: K }>) => boolean = () => true,
   ): Promise<Extract<Report, { kind: K }>> {
     return new Promise((resolve, reject) => {
-      const limit = setTimeout(() => reject(new Error(`no report ${kind} came`)), WAIT_MS);
+      const limit = setTimeout(
+        () => reject(new Error(`timed out waiting for a "${kind}" report`)),
+        WAIT_MS,
+      );
       const hear = (report: Report) => {
         if (report.kind !== kind || !is(report as Extract<Report, { kind: K }>)) return;
         clearTimeout(limit);
@@ -83,13 +86,16 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     });
   }
 
-  /** Waits until a plan for all intersections is committed, because then every node is admitted. */
+  /**
+   * Waits until a plan that covers all intersections is committed, which implies that every node
+   * has joined the cluster.
+   */
   async agreed(): Promise<void> {
     const count = this.#district.intersections.length;
     await this.report('committed', ({ planned }) => planned === count);
   }
 
-  /** A command of the load: a plan for every intersection. */
+  /** The plan that is proposed repeatedly to generate load. It covers every intersection. */
   get plan(): Plan {
     const splits = ['s', 't'].map((stage) => ({ stage, splitS: 20 }));
     const intersections = this.#district.intersections.map(({ id }) => ({
@@ -119,7 +125,7 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     return loaded;
   }
 
-  /** The costs of each node. */
+  /** Queries the CPU time and event count of each node. */
   async costs(): Promise<Map<string, NodeCost>> {
     const costs = new Map<string, NodeCost>();
     for (const id of this.ids) {
@@ -160,7 +166,7 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     });
   }
 
-  /** The bytes that each node has sent since its start. */
+  /** Queries the number of bytes that each node has sent since it started. */
   async #bytesSent(): Promise<Map<string, number>> {
     const sent = new Map<string, number>();
     for (const id of this.ids) {

@@ -2,7 +2,7 @@
 import Table from 'cli-table3';
 import { percentile, spreadOf, twoDigits } from './statistics.ts';
 
-/** Samples by the name of the revision or peer system that produced them. */
+/** Samples, keyed by the name of the revision or comparison system that produced them. */
 export type Samples<T> = ReadonlyMap<string, readonly T[]>;
 
 /** Extracts one quantity from every sample. */
@@ -33,12 +33,12 @@ export class FigureTable {
     this.#rows.push([label, unit, n, ...figures.map(formatFigure), limit]);
   }
 
-  /** Adds one row for each system. */
+  /** Adds one table row for each measured system. */
   addEach({ label, unit }: Omit<Measurement, 'limit'>, samples: Samples<number>): void {
     for (const [name, values] of samples) this.add({ label: `${label} (${name})`, unit }, values);
   }
 
-  /** Adds a line below the rows. Duplicates are printed once. */
+  /** Adds a note below the table rows. Duplicate notes are printed once. */
   note(text: string): void {
     this.#notes.add(text);
   }
@@ -51,6 +51,9 @@ export class FigureTable {
   }
 }
 
-/** Keeps one decimal place between 10 and 100, where two digits would hide differences of 5 %. */
+/**
+ * Formats a result. Values between 10 and 100 get one decimal place, because two significant digits
+ * would hide differences of 5 %.
+ */
 const formatFigure = (value: number): string =>
   value >= 10 && value < 100 ? value.toFixed(1) : twoDigits(value);

@@ -35,7 +35,7 @@ export interface GuardResult {
   readonly hasPassed: boolean;
 }
 
-/** A guard without samples fails. */
+/** Compares the medians of both revisions with the guard's limit. A guard without samples fails. */
 export const checkGuard = (
   guard: Guard,
   samples: { readonly current: readonly number[]; readonly baseline: readonly number[] },
@@ -53,7 +53,7 @@ export const checkGuard = (
 };
 
 export const formatGuards = (results: readonly GuardResult[]): string => {
-  const table = createTable(['guard', 'current against baseline', 'limit', 'result']);
+  const table = createTable(['guard', 'current vs. baseline', 'limit', 'result']);
   for (const { guard, ratio, increase, hasPassed } of results) {
     const { label, unit, kind, limit } = guard;
     const times = `${ratio.toFixed(2)} ×`;

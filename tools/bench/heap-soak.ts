@@ -1,6 +1,7 @@
 /**
- * Measures the heap of a simulated city over days of virtual time: after garbage collection in each
- * hour, with the slope of a line through the values and its standard error.
+ * Measures the heap of a simulated district over days of virtual time. It samples the heap after a
+ * garbage collection every virtual hour, and estimates the growth rate and its standard error by
+ * linear regression.
  */
 import Table from 'cli-table3';
 import { startSoakCity } from '../../simulation/scenarios/soak-workload.ts';
@@ -9,24 +10,30 @@ import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 const HOUR = 3_600_000;
 const MIB = 1024 * 1024;
 const NODES = 6;
-/** The time between two plans. */
+/** Interval between proposed plans. */
 const PLAN_MS = 5_000;
-/** Hours at the beginning in which logs, histories and compiled code reach their final size. */
+/**
+ * Number of initial hours that are excluded because logs, histories and compiled code are still
+ * growing to their steady-state size.
+ */
 const WARM_HOURS = 2;
-/** Growth a month that still counts as none. */
+/** Maximum heap growth per month that is not considered a leak. */
 const MIB_A_MONTH_MAX = 64;
 
-/** Any key will do, because nobody else receives these messages. */
+/**
+ * Creates a keyring with an all-zero key, which is safe because the messages never leave the
+ * simulation.
+ */
 const keysOf = () =>
   new Keyring('soak', { district: [{ secret: new Uint8Array(SECRET_BYTES), isSealing: true }] });
 
 /**
- * Returns whether the heap of a city with keys certainly does not grow. Too few hours prove
- * nothing, so they count as a failure.
+ * Runs a simulation with authenticated messages. Returns true if the heap growth is below the limit
+ * by at least two standard errors. A run that is too short to be conclusive fails.
  */
 export const soakHeap = async (hours: number, seed: number): Promise<boolean> => {
   const { gc } = globalThis;
-  if (!gc) throw new Error('the heap is measured with node --expose-gc');
+  if (!gc) throw new Error('measuring the heap requires node --expose-gc');
   const city = startSoakCity(seed, NODES, PLAN_MS, keysOf());
   const heaps: { readonly hour: number; readonly mib: number }[] = [];
   for (let hour = 1; hour <= WARM_HOURS + hours; hour += 1) {
@@ -41,7 +48,7 @@ export const soakHeap = async (hours: number, seed: number): Promise<boolean> =>
   const [aMonth, sure] = [slope * 24 * 30, 2 * error * 24 * 30];
   const mibs = heaps.map(({ mib }) => mib);
   const table = new Table({
-    head: ['nodes', 'hours', 'least MiB', 'most MiB', 'MiB a month', '± (2 s)', 'crashes'],
+    head: ['nodes', 'hours', 'min MiB', 'max MiB', 'MiB/month', '± 2 SE', 'crashes'],
     style: { head: [], border: [], compact: true },
   });
   table.push([
@@ -57,13 +64,13 @@ export const soakHeap = async (hours: number, seed: number): Promise<boolean> =>
   if (aMonth + sure < MIB_A_MONTH_MAX) return true;
   process.stdout.write(
     aMonth - sure < MIB_A_MONTH_MAX
-      ? 'The heap was seen for too short a time to tell whether it grows: give more --heap-hours.\n'
-      : `The heap grows by more than ${MIB_A_MONTH_MAX} MiB a month.\n`,
+      ? 'The run was too short to determine whether the heap grows; increase --heap-hours.\n'
+      : `The heap grows by more than ${MIB_A_MONTH_MAX} MiB per month.\n`,
   );
   return false;
 };
 
-/** The least-squares line through the points: its slope, and the standard error of the slope. */
+/** Fits a least-squares line to the points. Returns the slope and its standard error. */
 const lineThrough = (points: readonly { readonly hour: number; readonly mib: number }[]) => {
   const count = points.length;
   const mean = (of: (point: (typeof points)[number]) => number) =>

@@ -1,15 +1,14 @@
 /**
- * Generates a district for measurements of lamps, with intersections served by one node and others
- * shared by three. Greens and the timing of the contract are short, so that everything that is
- * waited for is short too: the wait after a start, and the right of way of a holder that does not
- * answer.
+ * Generates the district for the lamp latency benchmark, with single-node intersections and
+ * intersections shared by three nodes. Green times and cluster timeouts are short, which shortens
+ * the start-up delay and the wait for an unresponsive holder's right of way to expire.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { lan, type Timing } from '../../protocol/district/timing.ts';
 
 /**
- * It tolerates silence, because all nodes share one machine. Everything else is as short as that
- * allows.
+ * Cluster timing that tolerates process pauses, because all nodes share one host. The other
+ * timeouts are as short as that tolerance allows.
  */
 export const brisk: Timing = {
   ...lan(),
@@ -29,7 +28,7 @@ const group = (id: string) => ({
   redClearanceS: 0.5,
 });
 
-/** Groups a and b conflict. Group c is green together with a. */
+/** Signal groups a and b conflict. Signal group c is green together with a. */
 const streets = (groups: readonly string[]): Omit<Intersection, 'id' | 'position'> => ({
   groups: groups.map(group),
   conflicts: groups.filter((id) => id !== 'b').map((id) => [id, 'b']),
@@ -40,7 +39,7 @@ const streets = (groups: readonly string[]): Omit<Intersection, 'id' | 'position
   ],
 });
 
-/** A shared intersection, with one node for each group: `s1a`, `s1b`, `s1c`. */
+/** Creates a shared intersection with one node per signal group, such as `s1a`, `s1b` and `s1c`. */
 const shared = (place: number): Intersection => ({
   ...streets(['a', 'b', 'c']),
   id: `s${place}`,

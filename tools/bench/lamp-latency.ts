@@ -1,8 +1,8 @@
 /**
- * Measures how long lamps take to follow an operator, with real processes and real sockets on
- * 127.0.0.1. Intersections with one node and with several run side by side, and each command comes
- * at another moment of the cycle. The times are those that `greenwave plan` and `greenwave preempt`
- * print.
+ * Measures the time from an operator's command to the lamp change, with real processes and sockets
+ * on 127.0.0.1. Single-node and shared intersections run side by side, and each command is issued
+ * at a different point in the cycle. The measured times are the same that `greenwave plan` and
+ * `greenwave preempt` print.
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
@@ -19,21 +19,24 @@ import { lampDistrict } from './lamp-district.ts';
 import { LampProcesses } from './lamp-processes.ts';
 import { callSamples, planSamples, type Sample, victimOf } from './lamp-samples.ts';
 
-/** The number of intersections of each kind. Every command is for all of them. */
+/**
+ * Number of single-node intersections, and also of shared intersections. Every command applies to
+ * all of them.
+ */
 const EACH = 3;
 const START_MS_MAX = 180_000;
 const BACK_MS_MAX = 120_000;
 const FOR_S = 60;
 /**
- * The time between two commands grows by this each time, so that none meets the cycle at the same
- * moment.
+ * Increment of the pause between commands, so that each command arrives at a different point in the
+ * cycle.
  */
 const STEP_MS = 370;
 const REST_MS = 1_000;
 
 export interface LatencyOptions {
   readonly port: number;
-  /** The least number of samples of each kind. */
+  /** Minimum number of samples of each kind. */
   readonly count: number;
   readonly note: (text: string) => void;
 }
@@ -47,11 +50,13 @@ export const measureLampLatency = async ({
   const processes = new LampProcesses(lampDistrict(size));
   try {
     const district = readDistrict(processes.file);
-    // A node that finds no lamp driver would start one of its own.
+    // Waits for the lamp drivers first, because a node that finds no driver starts its own.
     const isThere = () => district.intersections.every(({ id }) => processes.isShown(id));
     await processes.until(() => 'the lamp drivers', isThere, START_MS_MAX);
     for (const node of processes.nodes) processes.start(node);
-    note(`${processes.nodes.length} nodes at ${2 * EACH} intersections: the first greens …`);
+    note(
+      `${processes.nodes.length} nodes at ${2 * EACH} intersections: waiting for the first greens …`,
+    );
     const isGreen = ({ id: intersection }: { id: string }) =>
       ['a', 'b'].every((group) => processes.wasGreen({ intersection, group }, 0));
     const isLit = () => district.intersections.every(isGreen);
@@ -71,7 +76,7 @@ interface Environment {
   readonly note: (text: string) => void;
 }
 
-/** A measurement cannot be interrupted from the keyboard. */
+/** No-op stop handler: the benchmark does not cancel commands on Ctrl-C. */
 const onStop = () => {};
 
 class Rounds {
@@ -99,16 +104,18 @@ class Rounds {
     return samples;
   }
 
-  /** A plan for all intersections, and when each of them follows it. */
+  /**
+   * Adopts a plan for all intersections and measures when each intersection starts to follow it.
+   */
   private async plan(): Promise<Sample[]> {
     const { observer, district } = this.#environment;
     const plan = planFor(district, this.#commands);
-    const refusal = () => new Error(`plan ${plan.id} is refused`);
+    const refusal = () => new Error(`plan ${plan.id} was rejected`);
     const { nodes } = await adopt(observer, plan, refusal, onStop);
     return planSamples(nodes, this.#isShared);
   }
 
-  /** A preemption at every intersection, for a group that is not green. */
+  /** Requests a preemption at every intersection for a signal group that is not green. */
   private async call(): Promise<Sample[]> {
     const { district } = this.#environment;
     const stops = district.intersections.map(({ id }) => ({
@@ -118,7 +125,10 @@ class Rounds {
     return callSamples(await this.#followCalls(stops), this.#isShared);
   }
 
-  /** At every shared intersection a holder is killed, and a conflicting group is preempted. */
+  /**
+   * Kills a right-of-way holder at every shared intersection, then requests a preemption for a
+   * conflicting signal group.
+   */
   private async callWithKilledHolder(): Promise<Sample[]> {
     const { processes } = this.#environment;
     const killed = new Map<string, Stop>();
@@ -141,7 +151,7 @@ class Rounds {
         return stop && !processes.wasGreen(stop, sinceMs);
       });
     await processes.until(
-      () => `green of ${gone().join(', ')}, started again`,
+      () => `a green from the restarted nodes ${gone().join(', ')}`,
       () => gone().length === 0,
       BACK_MS_MAX,
     );
@@ -149,8 +159,8 @@ class Rounds {
   }
 
   /**
-   * Nodes that must not be killed, because that would stop more than their lamps: the leader, and
-   * more voters than the cluster can lose.
+   * Returns a predicate that is true for nodes that must not be killed because the whole cluster
+   * would be affected: the leader, and any voter whose loss would break the quorum.
    */
   #spared() {
     const { observer } = this.#environment;
@@ -168,8 +178,8 @@ class Rounds {
 
   async #followCalls(stops: readonly Stop[]) {
     const { observer } = this.#environment;
-    // No route, because nobody drives from one intersection to the next. So all are preempted at
-    // once.
+    // Submits each stop as a separate call instead of as a route, so that all intersections are
+    // preempted at the same time.
     const legs = stops.flatMap((stop) => agreedLegs(observer.state(), [stop], FOR_S));
     const calls = await followCalls(observer, legs, onStop);
     const standing = calls.filter(({ isCleared }) => !isCleared);
@@ -183,7 +193,7 @@ class Rounds {
 const TITLES = {
   plan: 'plans',
   call: 'preemptions',
-  callWithKilledHolder: 'preemptions with a holder killed',
+  callWithKilledHolder: 'preemptions with a killed holder',
 } as const;
 
 const planFor = ({ intersections }: District, place: number): Plan => ({

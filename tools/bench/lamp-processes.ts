@@ -1,7 +1,7 @@
 /**
- * A district of real processes for measurements of lamps: one for all lamps, and one for each node
- * with a store of its own. The processes that it starts are ended by their ids, even if the
- * measurement is interrupted.
+ * Runs a district as real processes for the lamp latency benchmark: one process for all lamp
+ * drivers, and one process with its own store for each node. Child processes are killed by PID,
+ * even if the benchmark is interrupted.
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,9 +22,9 @@ export class LampProcesses {
   readonly nodes: readonly string[];
   readonly #folder = mkdtempSync(join(tmpdir(), 'greenwave-bench-'));
   readonly #children = new Map<string, ChildProcess>();
-  /** The lamps that each intersection shows. */
+  /** Current lamp states of each intersection. */
   readonly #shown = new Map<string, Readonly<Record<string, string>>>();
-  /** When each group was last green. */
+  /** Time at which each signal group was last reported green. */
   readonly #greens = new Map<string, number>();
   readonly #close = () => this.close();
 
@@ -58,15 +58,16 @@ export class LampProcesses {
     return this.#shown.has(intersection);
   }
 
-  /** Whether a group has been green since an instant of `performance.now`. */
+  /** True if the signal group has been green since `sinceMs`, a `performance.now()` timestamp. */
   wasGreen({ intersection, group }: Stop, sinceMs: number): boolean {
     return (this.#greens.get(`${intersection}/${group}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
-  /** Resolves when the condition holds. Throws if that takes longer than the limit. */
+  /** Polls until the condition is true. Throws after `timeoutMs`. */
   async until(what: () => string, is: () => boolean, limitMs: number): Promise<void> {
     for (const endMs = performance.now() + limitMs; !is(); await wait(LOOK_MS)) {
-      if (performance.now() > endMs) throw new Error(`waited ${limitMs} ms in vain for ${what()}`);
+      if (performance.now() > endMs)
+        throw new Error(`timed out after ${limitMs} ms waiting for ${what()}`);
     }
   }
 

@@ -1,20 +1,20 @@
 /**
- * Sorts the results of operators' commands into samples: how long the last lamp of an intersection
- * took to follow a plan, and how long a preemption took to become green. Intersections with one
- * node and with several are apart, as are preemptions for which the holder of the conflicting green
- * was reachable and not.
+ * Converts the results of operator commands into latency samples: the time until the last lamp of
+ * an intersection follows a plan, and the time until a preemption gets its green. Samples are
+ * classified by single-node or shared intersection, and by whether the holder of the conflicting
+ * green was reachable.
  */
 
 export const KINDS = [
-  'a plan, until the last lamp of a whole intersection follows',
-  'a plan, until the last lamp of a shared intersection follows',
-  'a preemption, until green at a whole intersection',
-  'a preemption, until green at a shared intersection, all holders reachable',
-  'a preemption, until green at a shared intersection, a holder killed',
+  'plan to last lamp, single-node intersection',
+  'plan to last lamp, shared intersection',
+  'preemption to green, single-node intersection',
+  'preemption to green, shared intersection, all holders reachable',
+  'preemption to green, shared intersection, one holder killed',
 ] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** One sample. It is null if nothing came within the time limit. */
+/** A latency sample. `ms` is null if the command timed out. */
 export interface Sample {
   readonly kind: Kind;
   readonly ms: number | null;
@@ -28,8 +28,8 @@ interface Followed {
 }
 
 /**
- * One sample for each intersection. Its last node counts; if one never followed, the sample is
- * null.
+ * Returns one sample per intersection: the latency of its slowest node, or null if any node never
+ * followed the plan.
  */
 export const planSamples = (
   nodes: readonly Followed[],
@@ -48,7 +48,10 @@ interface Called {
   readonly waitedFor: readonly string[];
 }
 
-/** One sample for each call. If a holder was killed, only calls that had to wait for it count. */
+/**
+ * Returns one sample per preemption call. If holders were killed, a call at a shared intersection
+ * counts only if it waited for a killed holder or timed out.
+ */
 export const callSamples = (
   calls: readonly Called[],
   isShared: (intersection: string) => boolean,
@@ -61,7 +64,7 @@ export const callSamples = (
     return isWaited || greenMs === null ? [{ kind: CALL_KILLED, ms: greenMs }] : [];
   });
 
-/** The samples of a kind that came, and the number of those that did not. */
+/** Returns the latencies of one kind of sample, and the number of timeouts. */
 export const samplesOf = (samples: readonly Sample[], kind: Kind) => {
   const own = samples.filter((sample) => sample.kind === kind);
   const values = own.flatMap(({ ms }) => ms ?? []);
@@ -69,7 +72,8 @@ export const samplesOf = (samples: readonly Sample[], kind: Kind) => {
 };
 
 /**
- * The node to kill: of two, the one that shows green now, or the other if that one must be spared.
+ * Chooses the signal group whose node is killed: the green one of a and b, or the other if that
+ * node is protected.
  */
 export const victimOf = (
   lamps: Readonly<Record<string, string>>,

@@ -1,10 +1,10 @@
 /**
- * Measures the memory of the page and of `greenwave up`, while a live district of real processes
- * with traffic is streamed to the page for minutes, with each view open in turn.
+ * Measures the memory of the web UI and of `greenwave up` while a live district with real processes
+ * and traffic is streamed to the browser for several minutes. Each view is opened in turn.
  *
- * The page keeps every line up to a fixed number, which a small district does not reach in that
- * time. So this measures what each line costs. `page-soak.ts` shows that the memory is bounded,
- * with a stream as large as that of two hundred nodes.
+ * The web UI retains journal lines up to a fixed limit, which a small district does not reach in
+ * that time, so this test measures the memory per line. `page-soak.ts` verifies that memory is
+ * bounded, using the stream volume of 200 nodes.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,12 +18,15 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { launch } from './browser.ts';
 import { heapOf, lookAtViews } from './page-soak.ts';
 
-/** What one line may cost: a few short texts and numbers. In bytes. */
+/** Maximum memory per journal line, which holds only a few short strings and numbers. */
 const LINE_BYTES_MAX = 600;
 
 const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
-/** Ports of its own, so that it does not disturb another district on this machine. */
+/**
+ * Writes a copy of the bundled district with different ports, so that it does not interfere with
+ * other districts on this host.
+ */
 const ownDistrict = (folder: string): string => {
   const port = 30_000 + (process.pid % 20_000);
   const { discovery, ...rest } = readDistrict(shippedDistrict);
@@ -35,7 +38,7 @@ const ownDistrict = (folder: string): string => {
   return file;
 };
 
-/** The memory of a process. Only Linux reports it. */
+/** Returns the resident memory of a process in MB, or NaN on systems other than Linux. */
 const residentMb = (pid: number): number => {
   try {
     const [, kb] = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
@@ -45,9 +48,12 @@ const residentMb = (pid: number): number => {
   }
 };
 
-/** Measures, prints the figures, and returns whether the page keeps no more than its lines. */
+/**
+ * Runs the live soak test and prints the results. Returns true if the web UI's memory per journal
+ * line is within the limit.
+ */
 export const soakLive = async (minutes: number): Promise<boolean> => {
-  process.stderr.write(`a live district, streamed to the page for ${minutes} minutes …\n`);
+  process.stderr.write(`streaming a live district to the web UI for ${minutes} minutes …\n`);
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-soak-'));
   const args = ['up', ownDistrict(folder), '--json', '--page-port', '0'];
   const up = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -63,7 +69,9 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
         const [, found] = /(http:\/\/\S+)/.exec(line) ?? [];
         if (found) resolve(found);
       });
-      void ended.then(() => reject(new Error('greenwave up has ended')));
+      void ended.then(() =>
+        reject(new Error('greenwave up exited before it printed the URL of the web UI')),
+      );
     });
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(url);
@@ -73,7 +81,7 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
     const first = { lines, pageMb: await heapMb() };
     let lineBytes = Number.NaN;
     const table = new Table({
-      head: ['minute', 'lines', 'page MB', 'bytes a line', 'greenwave up MB'],
+      head: ['minute', 'lines', 'web UI MB', 'bytes per line', 'greenwave up MB'],
       style: { head: [], border: [], compact: true },
     });
     for (let minute = 1; minute <= minutes; minute += 1) {
@@ -81,7 +89,7 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
       const [pageMb, upMb] = [await heapMb(), residentMb(up.pid ?? 0)];
       lineBytes = ((pageMb - first.pageMb) * 1e6) / (lines - first.lines);
       table.push([minute, lines, pageMb.toFixed(1), lineBytes.toFixed(0), upMb.toFixed(0)]);
-      process.stderr.write(`  ${minute} min, ${lines} lines, page ${pageMb.toFixed(1)} MB\n`);
+      process.stderr.write(`  ${minute} min, ${lines} lines, web UI ${pageMb.toFixed(1)} MB\n`);
     }
     process.stdout.write(`${table}\n`);
     return lineBytes <= LINE_BYTES_MAX;

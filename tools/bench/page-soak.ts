@@ -1,11 +1,11 @@
 /**
- * Measures the page in a real browser without a GPU: how many frames a second it draws of a city
- * with two hundred intersections, and whether its memory or the server's grows while a district is
- * streamed for minutes.
+ * Soak test of the web UI in a real browser without a GPU. It measures the frame rate with 200
+ * intersections, and checks whether browser or server memory grows while a district is streamed for
+ * several minutes.
  *
- * The district is simulated and recorded, and the real server streams the record faster and
- * repeatedly, because the page is measured and not the district. The stream is as large as that of
- * two hundred processes, so the page reaches the limit of what it keeps within minutes.
+ * Only the web UI is under test, so the district is simulated and recorded once, and the real
+ * server replays the recording in a loop at increased speed. The stream has the volume of 200
+ * nodes, so the web UI reaches its retention limit within minutes.
  */
 import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
@@ -18,41 +18,37 @@ import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { launch, serveStatic } from './browser.ts';
 import { spreadOf } from './statistics.ts';
 
-/** How long frames are counted. In milliseconds. */
+/** Duration of each frame rate measurement. */
 const FRAMES_MS = 20_000;
 const FRAMES_ROUNDS = 3;
-/** The views that are opened in turn while memory is measured. */
+/** Number of views that are opened in turn while memory is measured. */
 const VIEWS = 5;
-/** The share by which memory may vary. */
+/** Relative increase in memory that is tolerated as noise. */
 const WAVER = 0.15;
 const NODES = 25;
-/**
- * How long the district is recorded, and the instant from which the record is repeated. In
- * milliseconds.
- */
+/** Duration of the recording, and the offset at which each repetition starts. */
 const RECORDED_MS = 30_000;
 const FOUNDED_MS = 10_000;
 /**
- * The stream is this many times faster than the record, so that the page reaches its limits in
- * time.
+ * Replay speed factor, high enough for the web UI to reach its retention limits during the test.
  */
 const SPEED = 8;
-/** The interval at which lines are streamed. In milliseconds. */
+/** Interval at which batches of journal lines are streamed. */
 const STEP_MS = 50;
-/** The target for frames a second. */
+/** Target frame rate, in frames per second. */
 export const FRAMES_AIM = 30;
 
 export interface Frames {
   readonly perSecond: number;
   readonly medianMs: number;
   readonly p95Ms: number;
-  /** Seconds of the city's virtual time in one second. */
+  /** Simulated seconds per second of real time. */
   readonly speed: number;
 }
 
 const CLOCK = '.clock';
 
-/** Runs in the page: the times at which frames were drawn. */
+/** Browser script that collects the timestamps of animation frames. */
 const FRAMES_SCRIPT = `new Promise((resolve) => {
   const times = [];
   const next = (t) => {
@@ -63,7 +59,9 @@ const FRAMES_SCRIPT = `new Promise((resolve) => {
   requestAnimationFrame(next);
 })`;
 
-/** Counts the frames of the map of two hundred intersections while the city runs in the page. */
+/**
+ * Measures the frame rate of a map with 200 intersections while the simulation runs in the browser.
+ */
 export const measureFrames = async (): Promise<Frames> => {
   const [browser, site] = await Promise.all([launch(), serveStatic()]);
   try {
@@ -92,7 +90,7 @@ export const measureFrames = async (): Promise<Frames> => {
   }
 };
 
-/** The virtual time that the page shows, in minutes and seconds. */
+/** Reads the virtual time from the web UI's clock and returns it in seconds. */
 const secondsShown = async (page: Page): Promise<number> => {
   const text = await page.locator(CLOCK).innerText();
   return text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
@@ -105,13 +103,16 @@ export interface Sample {
   readonly serverMb: number;
 }
 
-/** Streams a district to a page for this many minutes, and reports the memory of each. */
+/**
+ * Streams a district to the web UI for `minutes`, and samples browser and server memory every
+ * minute.
+ */
 export const measureMemory = async (
   minutes: number,
   told: (sample: Sample) => void,
 ): Promise<Sample[]> => {
   const district = town(NODES);
-  const stream = new PageStream(district, 'nothing can be done to a measurement');
+  const stream = new PageStream(district, 'actions are disabled during a benchmark');
   const loop = endless(await record(district), stream);
   const server = await servePage(stream, { port: 0 });
   const browser = await launch();
@@ -136,7 +137,7 @@ export const measureMemory = async (
   }
 };
 
-/** The journal of a city from its start. */
+/** Simulates the district from start-up and returns its journal. */
 const record = async (district: District): Promise<JournalLine[]> => {
   const lines: JournalLine[] = [];
   const journal = (line: JournalLine) => lines.push(line);
@@ -146,7 +147,7 @@ const record = async (district: District): Promise<JournalLine[]> => {
   return lines;
 };
 
-/** Streams a record, and then repeats the part in which the cluster exists already. */
+/** Streams the recording once, then repeats the part after the cluster bootstrap indefinitely. */
 const endless = (record: readonly JournalLine[], stream: PageStream) => {
   const again = record.filter(({ t }) => t >= FOUNDED_MS);
   const startMs = Date.now();
@@ -174,14 +175,14 @@ const endless = (record: readonly JournalLine[], stream: PageStream) => {
   };
 };
 
-/** Messages get new ids in each round. */
+/** Appends the round number to message ids, so that they stay unique when the recording repeats. */
 const renamed = (line: JournalLine, round: number): JournalLine => ({
   ...line,
   ...('id' in line && { id: `${line.id}${round}` }),
   ...('cause' in line && { cause: `${line.cause}${round}` }),
 });
 
-/** One minute, in which every view is opened. */
+/** Opens each view in turn, over a total of one minute. */
 export const lookAtViews = async (page: Page): Promise<void> => {
   for (let view = 1; view <= VIEWS; view += 1) {
     await page.keyboard.press(`${view}`);
@@ -189,7 +190,9 @@ export const lookAtViews = async (page: Page): Promise<void> => {
   }
 };
 
-/** Returns the memory that a page uses after garbage collection. */
+/**
+ * Returns a function that forces a garbage collection in the browser and reads the heap size in MB.
+ */
 export const heapOf = async (page: Page): Promise<() => Promise<number>> => {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('HeapProfiler.enable');
@@ -206,8 +209,8 @@ const ownMb = (): number => {
 };
 
 /**
- * Whether the last third used more memory than the third before, by more than the permitted
- * variation.
+ * True if the peak memory in the last third of the samples exceeds the peak in the previous third
+ * by more than the tolerance.
  */
 export const hasGrown = (samples: readonly Pick<Sample, 'pageMb'>[]): boolean => {
   const third = Math.max(1, Math.floor(samples.length / 3));
@@ -216,11 +219,14 @@ export const hasGrown = (samples: readonly Pick<Sample, 'pageMb'>[]): boolean =>
   return largest(samples.slice(-third)) > largest(samples.slice(-2 * third, -third)) * (1 + WAVER);
 };
 
-/** Measures both, prints the figures, and returns whether they are within their limits. */
+/**
+ * Measures frame rate and memory, and prints the results. Returns true if both are within their
+ * limits.
+ */
 export const soakPage = async (minutes: number): Promise<boolean> => {
-  process.stderr.write('the page, 200 intersections: frames …\n');
+  process.stderr.write('measuring the frame rate of the web UI with 200 intersections …\n');
   const drawn = new Table({
-    head: ['intersections', 'frames a second', 'median ms', 'p95 ms', '× real time'],
+    head: ['intersections', 'frames/s', 'median ms', 'p95 ms', '× real time'],
     style: { head: [], border: [], compact: true },
   });
   const rates: number[] = [];
@@ -231,14 +237,14 @@ export const soakPage = async (minutes: number): Promise<boolean> => {
     rates.push(perSecond);
   }
   process.stdout.write(`${drawn}\n`);
-  process.stderr.write(`the page, streamed to for ${minutes} minutes …\n`);
+  process.stderr.write(`streaming a recording to the web UI for ${minutes} minutes …\n`);
   const samples = await measureMemory(minutes, ({ minute, lines, pageMb, serverMb }) =>
     process.stderr.write(
-      `  ${minute} min, ${lines} lines, page ${pageMb.toFixed(0)} MB, server ${serverMb.toFixed(0)} MB\n`,
+      `  ${minute} min, ${lines} lines, web UI ${pageMb.toFixed(0)} MB, server ${serverMb.toFixed(0)} MB\n`,
     ),
   );
   const used = new Table({
-    head: ['minute', 'lines', 'page MB', 'server MB'],
+    head: ['minute', 'lines', 'web UI MB', 'server MB'],
     style: { head: [], border: [], compact: true },
   });
   for (const { minute, lines, pageMb, serverMb } of samples)

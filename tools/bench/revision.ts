@@ -26,7 +26,11 @@ const LAYOUTS = [
   { library: 'library/greenwave.js', benchNode: 'bench/bench-node.js' },
 ] as const;
 
-/** @throws If the checkout in `directory` has not been built. */
+/**
+ * Locates the entry points of a built checkout.
+ *
+ * @throws If the checkout in `directory` has not been built.
+ */
 export const locateRevision = (name: string, directory: string): Revision => {
   const dist = resolve(directory, 'dist');
   const layout = LAYOUTS.find((files) =>

@@ -1,11 +1,12 @@
 /**
- * `npm run soak`: long runs that are not part of `npm test`. Simulated cities under heavy faults:
- * many seeds, a few longer runs, shared intersections, and one large city. Then a city whose heap
- * is watched for a week, and the page in a browser, which receives a recorded and a live district.
- * The exit code is 1 if an invariant broke, memory grew, or the page drew too slowly.
+ * `npm run soak`: long-running tests that are not part of `npm test`. It first simulates districts
+ * with fault injection: many short runs, a few long runs, shared intersections and one large
+ * district. It then measures the heap over a virtual week, and tests the web UI in a browser with a
+ * recorded and a live district. It exits with 1 if an invariant is violated, memory grows or the
+ * frame rate is too low.
  *
- * Each simulated run is a command that an operator could type, so whatever it prints can be run
- * again.
+ * Each simulated part runs `greenwave simulate` and prints the command line, so that it can be
+ * reproduced.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,20 +26,20 @@ type Simulated = (typeof SIMULATED)[number];
 const above0 = (text: string): number => {
   const value = Number(text);
   if (value > 0 && value < Number.POSITIVE_INFINITY) return value;
-  throw new InvalidArgumentError('It must be a number above zero.');
+  throw new InvalidArgumentError('It must be a positive number.');
 };
 
 const whole = (text: string): number => {
   const value = above0(text);
   if (Number.isInteger(value)) return value;
-  throw new InvalidArgumentError('It must be a whole number.');
+  throw new InvalidArgumentError('It must be an integer.');
 };
 
 const partsOf = (text: string): Part[] =>
   text.split(',').map((name) => {
     const part = PARTS.find((known) => known === name);
     if (part) return part;
-    throw new InvalidArgumentError(`Parts are ${PARTS.join(', ')}.`);
+    throw new InvalidArgumentError(`Valid parts are ${PARTS.join(', ')}.`);
   });
 
 interface Options {
@@ -56,18 +57,18 @@ interface Options {
 }
 
 const options = new Command('soak')
-  .description('Long runs of the simulated city and of the page; the options shorten them.')
-  .option('--seeds <n>', 'many: seeds of nine nodes', whole, 200)
-  .option('--minutes <n>', 'many: virtual minutes of each', above0, 10)
-  .option('--long-seeds <n>', 'long: seeds of nine nodes', whole, 4)
-  .option('--hours <n>', 'long: virtual hours of each', above0, 1)
-  .option('--shared-hours <n>', 'shared: intersection-hours, about', above0, 1_000)
-  .option('--large-nodes <n>', 'large: nodes of the one city', whole, 500)
+  .description('Runs soak tests of the simulation and the web UI. Use the options to shorten them.')
+  .option('--seeds <n>', 'many: number of nine-node runs', whole, 200)
+  .option('--minutes <n>', 'many: virtual minutes per run', above0, 10)
+  .option('--long-seeds <n>', 'long: number of nine-node runs', whole, 4)
+  .option('--hours <n>', 'long: virtual hours per run', above0, 1)
+  .option('--shared-hours <n>', 'shared: approximate total of intersection-hours', above0, 1_000)
+  .option('--large-nodes <n>', 'large: number of nodes', whole, 500)
   .option('--large-hours <n>', 'large: virtual hours', above0, 1)
-  .option('--heap-hours <n>', 'heap: virtual hours of six nodes', whole, 168)
+  .option('--heap-hours <n>', 'heap: virtual hours, with six nodes', whole, 168)
   .option('--page-minutes <n>', 'page, live: minutes of streaming to a browser', whole, 10)
-  .option('--first <seed>', 'the first seed', whole, 1)
-  .option('--only <parts>', `some of ${PARTS.join(', ')}`, partsOf, [...PARTS])
+  .option('--first <seed>', 'first seed', whole, 1)
+  .option('--only <parts>', `comma-separated list of: ${PARTS.join(', ')}`, partsOf, [...PARTS])
   .parse()
   .opts<Options>();
 
@@ -76,8 +77,8 @@ const { seeds, minutes, longSeeds, hours, sharedHours, largeNodes, largeHours, f
 const simulated = SIMULATED.filter((part) => only.includes(part));
 const range = (count: number) => `${first}..${first + count - 1}`;
 /**
- * Shared intersections have two nodes or, less often, four. Each run goes on a little after its
- * faults end.
+ * Estimated intersection-hours per seed. A shared intersection has two nodes or, less often, four,
+ * and each run continues briefly after fault injection ends.
  */
 const SHARED_HOURS_A_SEED = 1.1;
 const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_A_SEED);
@@ -129,7 +130,9 @@ interface Summary {
 
 const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
-/** Runs one part to its end, whether it succeeds or fails. */
+/**
+ * Runs one simulated part to completion and returns its summary, even if invariants were violated.
+ */
 const run = async (part: Simulated): Promise<Summary> => {
   const args = ['simulate', ...runs[part], '--json'];
   process.stderr.write(`greenwave ${args.join(' ')} …\n`);
@@ -144,26 +147,27 @@ const run = async (part: Simulated): Promise<Summary> => {
   await ended;
   process.off('exit', stop);
   const summary = JSON.parse(last) as Partial<Summary>;
-  if (summary.runs === undefined) throw new Error(`no summary, but ${last.slice(0, 200)}`);
+  if (summary.runs === undefined)
+    throw new Error(`expected a summary as the last line of output, but got ${last.slice(0, 200)}`);
   return summary as Summary;
 };
 
 const table = new Table({
   head: [
-    '',
+    'part',
     'runs',
     'nodes',
     'virtual h',
     'wall s',
-    '× real',
-    'leaders',
+    '× real time',
+    'leader changes',
     'crashes',
     'partitions',
     'commits',
     'reads',
     'shared h',
     'greens',
-    'settled s',
+    'max settling s',
     'violations',
   ],
   style: { head: [], border: [], compact: true },

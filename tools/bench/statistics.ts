@@ -1,4 +1,4 @@
-/** Summarises many measurements in a few numbers. */
+/** Summary statistics and number formatting for benchmark samples. */
 
 export interface Spread {
   readonly n: number;
@@ -20,6 +20,6 @@ export const spreadOf = (values: readonly number[]): Spread => ({
   max: percentile(values, 1),
 });
 
-/** Rounds to two significant digits. */
+/** Formats a value with two significant digits, or as an integer if it is 100 or more. */
 export const twoDigits = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(2);

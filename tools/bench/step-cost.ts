@@ -1,15 +1,17 @@
 /**
- * Measures how much faster compiled machines step than XState does, with the events that the
- * machines of a simulated city hear. Both take turns within one run.
+ * Measures the speed-up of compiled machines over XState's interpreter by replaying transitions
+ * recorded in a simulation. Both implementations are timed alternately within one run.
  */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 import { simulate } from '../../simulation/scenarios/run-seed.ts';
 import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
 
-/** Steps of each machine that are repeated, and how often. */
+/**
+ * Maximum number of recorded transitions per machine, and the number of rounds that replay them.
+ */
 const STEPS_MAX = 2_000;
 const TURNS = 20;
-/** Turns at the beginning that only warm up the compiler. */
+/** Number of initial rounds that warm up the JIT compiler and are not recorded. */
 const WARM = 5;
 
 type Transit = (snapshot: object, event: EventObject, scope: AnyActorScope) => object;
@@ -17,11 +19,13 @@ type Recorded = readonly [snapshot: object, event: EventObject, scope: AnyActorS
 
 export interface StepCost {
   readonly machine: string;
-  /** XState's time for the same steps as a multiple of ours, in each turn. */
+  /**
+   * XState's time divided by the compiled machine's time for the same transitions, in each round.
+   */
   readonly ratios: readonly number[];
 }
 
-/** Steps that the machine takes in a city of five nodes with many faults. */
+/** Records the transitions of each machine in a five-node simulation with heavy faults. */
 const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<Recorded[][]> => {
   const steps = machines.map((): Recorded[] => []);
   machines.forEach((machine, k) => {
@@ -29,7 +33,8 @@ const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<Record
     const transition: Transit = (snapshot, event, scope) => {
       const known = steps[k] ?? [];
       if (known.length < STEPS_MAX) {
-        // What a step asks for has been done already.
+        // Replays must not execute actions, because the original transition has already executed
+        // them.
         const idle = { ...scope, actionExecutor: () => {} } as unknown as AnyActorScope;
         known.push([snapshot, event, idle]);
       }

@@ -1,8 +1,8 @@
 /**
- * `npm run bench:sumo -- SCENARIO.sumocfg`: measures what it costs to exchange data with SUMO at
- * every step. The same run is repeated in turns: SUMO alone, stepped by this client without any
- * sensors, and with each level of sensing. SUMO's own signal programs run in all of them. Only
- * ratios within a run can be compared between machines.
+ * `npm run bench:sumo -- SCENARIO.sumocfg`: measures the overhead of exchanging data with SUMO at
+ * every step. The scenario runs in several modes in turn: SUMO alone, stepped over TraCI without
+ * sensors, and with each sensing level. All modes use SUMO's own signal programs. Only ratios
+ * within one run are comparable between hosts.
  */
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';
@@ -18,14 +18,14 @@ import { spreadOf, twoDigits } from './statistics.ts';
 const count = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a whole number above zero.');
+  throw new InvalidArgumentError('It must be a positive integer.');
 };
 
 const command = new Command('bench:sumo')
-  .description('Measures what it costs to speak to SUMO at every step.')
-  .argument('<scenario>', 'a SUMO configuration, SCENARIO.sumocfg')
-  .option('--runs <n>', 'how often each is run', count, 5)
-  .option('--seconds <n>', 'how much of the scenario is run', count, 3600)
+  .description('Measures the overhead of exchanging data with SUMO at every step.')
+  .argument('<scenario>', 'SUMO configuration file (.sumocfg)')
+  .option('--runs <n>', 'number of runs in each mode', count, 5)
+  .option('--seconds <n>', 'simulated seconds per run', count, 3600)
   .parse();
 const { runs, seconds } = command.opts<{ runs: number; seconds: number }>();
 const scenario = await readScenario(command.args[0] ?? '');
@@ -54,11 +54,11 @@ const sensed = (sensing: Sensing) => async (): Promise<void> => {
 
 const ways: readonly (readonly [string, () => Promise<void>])[] = [
   ['SUMO alone', alone],
-  ['stepped, nothing watched', stepped],
-  ...SENSING.map((sensing) => [`sensed: ${sensing}`, sensed(sensing)] as const),
+  ['stepped, no sensors', stepped],
+  ...SENSING.map((sensing) => [`sensing: ${sensing}`, sensed(sensing)] as const),
 ];
 const rates = ways.map((): number[] => []);
-/** The processor time of this process. In milliseconds a step. */
+/** CPU time of this process for each mode and run, in milliseconds per step. */
 const costs = ways.map((): number[] => []);
 for (let run = 1; run <= runs; run++) {
   process.stderr.write(`run ${run} of ${runs} …\n`);
@@ -72,7 +72,7 @@ for (let run = 1; run <= runs; run++) {
   }
 }
 const table = new Table({
-  head: ['steps a second, loading included', 'n', 'least', 'median', 'most', 'own CPU, ms a step'],
+  head: ['steps/s, including load time', 'n', 'min', 'median', 'max', 'client CPU (ms/step)'],
 });
 for (const [k, [name]] of ways.entries()) {
   const values = rates[k] ?? [];

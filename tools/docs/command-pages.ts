@@ -1,11 +1,14 @@
-/** Writes the reference of all commands, from the commands themselves, for docs/commands.md. */
+/** Generates the command reference in docs/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
 import { type DocumentedCommand, EXITS } from '../../cli/options/documented-command.ts';
 
 const commandGroups = await loadCommands();
 
-/** `|` parts the cells of a table; `<` outside of code would begin a tag. */
+/**
+ * Escapes text for a Markdown table: `|` would end the cell, and `<` outside a code span would
+ * start an HTML tag.
+ */
 const cell = (text: string): string =>
   text
     .replaceAll('|', '\\|')
@@ -16,7 +19,7 @@ const cell = (text: string): string =>
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 
-/** All commands in a line each, by what they are for, and the exit codes that they share. */
+/** Generates the table of all commands by category, and the table of common exit codes. */
 export const commandList = (): string => {
   const rows = Object.entries(commandGroups).flatMap(([group, commands]) =>
     commands.map((command, place) => {
@@ -25,7 +28,10 @@ export const commandList = (): string => {
     }),
   );
   const codes = Object.entries(EXITS).map(([code, meaning]) => [code, cell(meaning)]);
-  return [table(['', 'command', ''], rows), table(['exit code', 'meaning'], codes)].join('\n\n');
+  return [
+    table(['Category', 'Command', 'Description'], rows),
+    table(['Exit code', 'Meaning'], codes),
+  ].join('\n\n');
 };
 
 const purpose = (command: Command): string => cell(command.description());
@@ -38,7 +44,7 @@ export const commandReference = (): string =>
 const sectionOf = (command: DocumentedCommand): string => {
   const { notes = [], examples } = command.documentation;
   const typed = examples.map(({ does, run, prints, needs }) => {
-    const more = needs === undefined ? '' : ` (needs ${needs})`;
+    const more = needs === undefined ? '' : ` (requires ${needs})`;
     const lines = [...run.split('\n').map((line) => `$ ${line}`), ...(prints ? [prints] : [])];
     return `${cell(does)}${more}:\n\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
   });
@@ -50,7 +56,7 @@ const sectionOf = (command: DocumentedCommand): string => {
     ...typed,
     partsOf(command),
     table(
-      ['exit code', 'meaning'],
+      ['Exit code', 'Meaning'],
       command.exits().map(([code, meaning]) => [code, cell(meaning)]),
     ),
   ].join('\n\n');
@@ -64,7 +70,10 @@ const usageOf = (command: Command): string =>
     })
     .join('\n');
 
-/** Arguments and options with their defaults, as the help has them. */
+/**
+ * Generates the table of a command's arguments and options, with the same descriptions and defaults
+ * as `--help`.
+ */
 const partsOf = (command: Command): string => {
   const help = command.createHelp();
   const rows = [
@@ -77,7 +86,7 @@ const partsOf = (command: Command): string => {
       .map((one) => [help.optionTerm(one), help.optionDescription(one)]),
   ];
   return table(
-    ['argument or option', ''],
+    ['Argument or option', 'Description'],
     rows.map(([term = '', meaning = '']) => [`\`${term}\``, cell(meaning)]),
   );
 };

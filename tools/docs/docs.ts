@@ -1,7 +1,7 @@
 /**
- * `npm run docs`: writes what docs/ takes from the code, between its marks: tables of messages and
- * commands from the schemas, charts from the machines. The page gets its charts here, too. A test
- * fails when they are stale.
+ * `npm run docs`: regenerates the marked sections of docs/ from the code: message and command
+ * tables from the schemas, and statecharts from the machines. It also generates the chart data for
+ * the web UI. A test fails if any output is stale.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -52,7 +52,7 @@ import { mermaidOf } from './mermaid.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, typeOf } from './schema-text.ts';
 
-/** From `bench/` and from `dist/tools/bench/` alike. */
+/** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = installed('./');
 
 const VIA = { all: 'multicast', one: 'TCP', both: 'multicast or TCP' };
@@ -74,73 +74,78 @@ const messageSection = ([type, { payload, scope }]: [
   );
   const head = [
     `#### ${type}`,
-    `*From:* ${from}. *To:* ${to}. *By:* ${VIA[via]}. *Group:* ${scope === 'open' ? 'any' : 'own'}.`,
+    `*From:* ${from}. *To:* ${to}. *Transport:* ${VIA[via]}. *Cluster:* ${scope === 'open' ? 'any' : 'own'}.`,
     when,
   ];
-  const table = rows.length > 0 ? ['| field | type | meaning |\n|---|---|---|', ...rows] : [];
+  const table = rows.length > 0 ? ['| Field | Type | Description |\n|---|---|---|', ...rows] : [];
   return [...head, table.join('\n') || 'No fields.'].join('\n\n');
 };
 
 const timingTable = (): string => {
   const defaults: Readonly<Record<string, number>> = lan();
   return [
-    '| key | default | meaning |\n|---|---|---|',
+    '| Key | Default | Description |\n|---|---|---|',
     ...fieldsOf(timingSchema).map(
       ({ name, schema }) => `| \`${name}\` | ${defaults[name]} | ${schema.description ?? ''} |`,
     ),
   ].join('\n');
 };
 
-/** Meanings of fields whose schema has no description of its own, because other files use it too. */
+/**
+ * Descriptions of district file fields whose schemas have none, because other file formats share
+ * those schemas.
+ */
 const DISTRICT_WORDS: Readonly<Record<string, string>> = {
   $schema: 'Path of the JSON Schema, for editors.',
   intersections: 'All intersections of the district.',
-  links: 'Streets between them.',
-  plans: 'Signal plans, as the leader may adopt them.',
-  timing: 'Timing of the nodes. What is left out has its default.',
-  discovery: 'Where nodes meet. What is left out has its default.',
-  groups: 'The signal groups.',
-  stages: 'The stages, in the order in which they take their turns.',
-  programs: 'Fixed-time programs, as they came with an imported network.',
+  links: 'The streets that connect the intersections.',
+  plans: 'The signal plans that the leader can adopt.',
+  timing: 'Cluster timing parameters. Omitted fields use their defaults.',
+  discovery: 'Addresses and ports for node discovery. Omitted fields use their defaults.',
+  groups: 'The signal groups of the intersection.',
+  stages: 'The stages, in the order in which they run.',
+  programs: 'Fixed-time programs from an imported road network.',
   lanes: 'Number of lanes.',
 };
 const LINK_ENDS: Readonly<Record<string, string>> = {
-  from: 'Intersection where the street begins.',
-  to: 'Intersection where it ends.',
+  from: 'The intersection at which the street starts.',
+  to: 'The intersection at which the street ends.',
 };
 
-/** Types that are clearer in words than as `typeOf` writes them. */
+/**
+ * Hand-written type descriptions for fields where the output of `formatType` would be hard to read.
+ */
 const DISTRICT_TYPES: Readonly<Record<string, string>> = {
   timing: '[timing](#timing)',
   discovery: '[discovery](#discovery)',
-  nodes: 'object: node by signal group',
-  greens: 'object: list of *Green* by signal group',
-  conflicts: 'list of [group, group]',
-  yields: 'list of [group, group]',
-  merges: 'list of [group, group]',
-  movements: 'list of objects',
-  holidays: 'list of dates',
-  hours: 'object: `from`, `to`, as in `07:30`; `days`',
+  nodes: 'object that maps each signal group to a node',
+  greens: 'object that maps each signal group to an array of *Green*',
+  conflicts: 'array of signal group pairs',
+  yields: 'array of signal group pairs',
+  merges: 'array of signal group pairs',
+  movements: 'array of objects',
+  holidays: 'array of dates',
+  hours: 'object with `from` and `to` (such as `07:30`) and `days`',
   address: 'IPv4 multicast address',
 };
 
 const fieldTable = (schema: object): string =>
   [
-    '| field | type | meaning |\n|---|---|---|',
+    '| Field | Type | Description |\n|---|---|---|',
     ...fieldsOf(schema).map(({ name, isOptional, schema: field }) => {
       const meaning = LINK_ENDS[name] ?? field.description ?? DISTRICT_WORDS[name] ?? '';
       const type =
-        DISTRICT_TYPES[name] ?? typeOf(field, name).replace(/text, [^|,]* characters/g, 'text');
+        DISTRICT_TYPES[name] ?? typeOf(field, name).replace(/string, [^|,]* characters/g, 'string');
       return `| \`${name}\`${isOptional ? '?' : ''} | ${type} | ${meaning} |`;
     }),
   ].join('\n');
 
 const contractExample = (): string => {
   const contract = { timing: lan(), discovery: discoveryDefault };
-  return `\`\`\`json\n${JSON.stringify(contract, null, 2)}\n\`\`\`\n\nIts digest is \`${contractDigest(contract)}\`.`;
+  return `\`\`\`json\n${JSON.stringify(contract, null, 2)}\n\`\`\`\n\nThe digest of this configuration is \`${contractDigest(contract)}\`.`;
 };
 
-/** The first sentence of the file that a machine is in. */
+/** Returns the first sentence of the header comment of a machine's source file. */
 const purposeOf = (concern: string): string => {
   const text = readFileSync(`${ROOT}${fileOfMachine(concern)}`, 'utf8');
   const comment = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
@@ -165,10 +170,13 @@ const charts = (): string =>
     )
     .join('\n\n');
 
-/** The rules that a node must keep, in the order of the page. */
+/**
+ * Generates the table of conformance requirements, in the order of the sections of
+ * docs/protocol.md.
+ */
 const conformanceTable = (): string =>
   [
-    '| section | rule |\n|---|---|',
+    '| Section | Requirement |\n|---|---|',
     ...Object.values<Requirement>(requirements).map(
       (sentence) => `| ${placeText(sentence)} | ${sentence.says}. |`,
     ),
@@ -234,7 +242,7 @@ export const GENERATED: readonly string[] = [
   'docs/city.md',
 ];
 
-/** What a file is to say; `isTrue`, when it does. */
+/** Returns the regenerated content of a file, and whether the file on disk already matches it. */
 export const brought = (file: string): { readonly text: string; readonly isTrue: boolean } => {
   const was = readFileSync(`${ROOT}${file}`, 'utf8');
   const text = file === CHARTS ? chartData() : withParts(was, file);
@@ -246,7 +254,7 @@ const withParts = (was: string, file: string): string =>
     /(<!-- generated: (\w+) -->\n)[\s\S]*?(<!-- end -->)/g,
     (_, begin: string, part: string, end: string) => {
       const make = PARTS[part];
-      if (!make) throw new Error(`${file} asks for ${part}, which nothing generates`);
+      if (!make) throw new Error(`${file} refers to an unknown generated section: ${part}`);
       return `${begin}\n${make()}\n\n${end}`;
     },
   );

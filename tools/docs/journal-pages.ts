@@ -1,7 +1,7 @@
 /**
- * The tables of docs/journal.md and of the log's commands, and the order by topic that all reference
- * pages share. Fields come from the schemas, meanings from the doc comments above them, so that a
- * meaning is written once.
+ * Generates the tables of docs/journal.md and of the replicated log commands, and defines the topic
+ * order of all reference pages. Fields come from the schemas and descriptions from their doc
+ * comments, so that each description is written only once.
  */
 
 import { readFileSync } from 'node:fs';
@@ -13,10 +13,13 @@ import { installed } from '../../runtime/files/installation.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { type Field, fieldsOf, typeOf } from './schema-text.ts';
 
-/** From `bench/` and from `dist/tools/bench/` alike. */
+/** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = installed('./');
 
-/** Topics in the order of the pages. A machine's topic is its folder in `machines/`. */
+/**
+ * Topics in the order in which the reference pages list them. A machine's topic is its directory in
+ * `machines/`.
+ */
 const TOPICS = [
   'Node',
   'Membership',
@@ -27,13 +30,13 @@ const TOPICS = [
   'Orders',
   'Coordination',
 ];
-/** Owners of events that are no machines. */
+/** Topics of the event prefixes that do not belong to a machine. */
 const EFFECTS: Readonly<Record<string, string>> = {
   lamps: 'Signal control',
   sensors: 'Vehicle detection',
 };
 
-/** The topic of a machine, or of an event by its owner. */
+/** Returns the topic of a machine, or of an event type based on its prefix. */
 const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
   if (!Object.hasOwn(concerns, owner)) return EFFECTS[owner] ?? 'Node';
@@ -46,15 +49,21 @@ export const byTopic = <T extends readonly [string, unknown]>(
   entries: readonly T[],
 ): readonly (readonly [topic: string, entries: readonly T[]])[] => {
   const lost = entries.find(([name]) => !TOPICS.includes(topicOf(name)));
-  if (lost) throw new Error(`no page would name ${lost[0]}: ${topicOf(lost[0])} is no topic`);
+  if (lost)
+    throw new Error(
+      `cannot document ${lost[0]}: its topic "${topicOf(lost[0])}" is missing from TOPICS`,
+    );
   return (
     TOPICS.map((topic) => [topic, entries.filter(([name]) => topicOf(name) === topic)] as const)
-      // A topic that has nothing gets no heading.
+      // Omits empty topics, so that they get no heading.
       .filter(([, found]) => found.length > 0)
   );
 };
 
-/** The first paragraph of the doc comment above an entry of the table `name`. */
+/**
+ * Returns a function that looks up the first paragraph of an entry's doc comment in the exported
+ * object `name`.
+ */
 const meaningIn = (file: string, name: string): ((key: string) => string) => {
   const source = readFileSync(`${ROOT}${file}`, 'utf8');
   const text = source.slice(source.indexOf(`export const ${name} = {`));
@@ -67,7 +76,7 @@ const meaningIn = (file: string, name: string): ((key: string) => string) => {
   };
 };
 
-/** A field in a list: its name, and its values where these are few words. */
+/** Formats a field's name, followed by its allowed values if it is an enumeration. */
 const shortField = ({ name, isOptional, schema }: Field): string => {
   const values = schema.enum ? ` (${typeOf(schema)})` : '';
   return `\`${name}\`${isOptional ? '?' : ''}${values}`;
@@ -78,7 +87,7 @@ const COMMON = ['t', 'node', 'kind'];
 export const journalKinds = (): string => {
   const meaningOf = meaningIn('protocol/journal/journal.ts', 'journalTable');
   return [
-    '| kind | further fields | meaning |\n|---|---|---|',
+    '| Kind | Additional fields | Description |\n|---|---|---|',
     ...Object.entries(journalTable).map(([kind, schema]) => {
       const fields = fieldsOf(schema).filter(({ name }) => !COMMON.includes(name));
       return `| \`${kind}\` | ${fields.map(shortField).join(', ')} | ${meaningOf(kind)} |`;
@@ -86,7 +95,7 @@ export const journalKinds = (): string => {
   ].join('\n');
 };
 
-/** The fields of journal lines whose schema describes them. */
+/** Generates the table of the journal fields that have a description in their schema. */
 export const journalFields = (): string => {
   const kindsOf = new Map<string, string[]>();
   for (const [kind, schema] of Object.entries(journalTable)) {
@@ -98,9 +107,9 @@ export const journalFields = (): string => {
   }
   const count = Object.keys(journalTable).length;
   return [
-    '| field | meaning | in |\n|---|---|---|',
+    '| Field | Description | Line kinds |\n|---|---|---|',
     ...[...kindsOf].map(
-      ([row, kinds]) => `| ${row} | ${kinds.length === count ? 'every line' : kinds.join(', ')} |`,
+      ([row, kinds]) => `| ${row} | ${kinds.length === count ? 'all' : kinds.join(', ')} |`,
     ),
   ].join('\n');
 };
@@ -112,7 +121,7 @@ export const factTables = (): string => {
     .map(([topic, entries]) =>
       [
         `### ${topic}\n`,
-        '| type | fields | meaning |\n|---|---|---|',
+        '| Type | Fields | Description |\n|---|---|---|',
         ...entries.map(
           ([type, schema]) =>
             `| \`${type}\` | ${fieldsOf(schema).map(shortField).join(', ')} | ${meaningOf(type)} |`,
@@ -122,13 +131,13 @@ export const factTables = (): string => {
     .join('\n\n');
 };
 
-/** `isFull`: with the type of each field. */
+/** Generates the table of replicated log commands, with field types if `includeTypes` is true. */
 const logCommands = (isFull: boolean): string => {
   const meaningOf = meaningIn('protocol/cluster/log-commands.ts', 'commandTable');
   const fullField = ({ name, isOptional, schema }: Field): string =>
     `\`${name}\`${isOptional ? '?' : ''}: ${typeOf(schema, name)}`;
   return [
-    '| kind | fields | meaning |\n|---|---|---|',
+    '| Kind | Fields | Description |\n|---|---|---|',
     ...Object.entries(commandTable).map(([kind, schema]) => {
       const fields = fieldsOf(schema).map(isFull ? fullField : shortField);
       return `| \`${kind}\` | ${fields.join(isFull ? '; ' : ', ')} | ${meaningOf(kind)} |`;

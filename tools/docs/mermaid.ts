@@ -1,6 +1,7 @@
 /**
- * Writes a statechart as a Mermaid diagram, which GitHub and editors draw. Transitions that stay in
- * their state are listed below the diagram, because as arrows they would hide the others.
+ * Formats a statechart as a Mermaid diagram, which GitHub and editors can render. Targetless
+ * transitions are listed below the diagram, because drawing them as arrows would obscure the other
+ * transitions.
  */
 import type {
   Chart,
@@ -29,7 +30,10 @@ const labelOf = (transition: ChartTransition): string =>
     .replaceAll(':', ' ')
     .replaceAll(';', ',');
 
-/** Several transitions between the same two states share one arrow, with a line each. */
+/**
+ * Merges all transitions between the same two states into one arrow, with one label line per
+ * transition.
+ */
 const arrows = (transitions: readonly ChartTransition[]): string[] => {
   const labels = new Map<string, string[]>();
   for (const transition of transitions) {
@@ -52,6 +56,6 @@ export const mermaidOf = ({ root, transitions }: Chart): string => {
     '```',
   ].join('\n');
   return events.length > 0
-    ? `${chart}\n\nEvents handled without a change of state: ${events.join(', ')}.`
+    ? `${chart}\n\nEvents handled without a state change: ${events.join(', ')}.`
     : chart;
 };

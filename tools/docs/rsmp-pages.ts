@@ -1,4 +1,7 @@
-/** Writes the tables of docs/rsmp.md: every status, command and alarm of the exchange list. */
+/**
+ * Generates the tables of docs/rsmp.md: every status, command and alarm of the signal exchange list
+ * (SXL).
+ */
 import { alarms } from '../../integrations/rsmp/exchange-list/alarms.ts';
 import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
@@ -13,9 +16,12 @@ interface Row extends Span {
   readonly how: string;
 }
 
-/** The versions of the list that have it, unless all do. */
+/**
+ * Formats the range of SXL versions that define an entry. Returns an empty string if all versions
+ * do.
+ */
 const spanText = ({ since, until }: Span): string => {
-  if (since !== undefined) return ` (from ${since} on)`;
+  if (since !== undefined) return ` (since ${since})`;
   return until === undefined ? '' : ` (until ${until})`;
 };
 
@@ -25,22 +31,22 @@ const tableOf = (
   isMissing: (row: Row) => boolean,
 ): string =>
   [
-    `| ${head} | | |\n|---|---|---|`,
+    `| ${head} | Name | Implementation |\n|---|---|---|`,
     ...Object.entries(rows).map(([code, row]) => {
-      const mark = isMissing(row) ? '**No.** ' : '';
+      const mark = isMissing(row) ? '**Not supported.** ' : '';
       return `| ${code} | ${row.title}${spanText(row)} | ${mark}${row.how} |`;
     }),
   ].join('\n');
 
 const isRefused = (row: Row): boolean => 'isRefused' in row;
 
-export const rsmpStatuses = (): string => tableOf('status', statuses, isRefused);
-export const rsmpCommands = (): string => tableOf('command', commands, isRefused);
-export const rsmpAlarms = (): string => tableOf('alarm', alarms, (row) => 'isNeverRaised' in row);
+export const rsmpStatuses = (): string => tableOf('Status', statuses, isRefused);
+export const rsmpCommands = (): string => tableOf('Command', commands, isRefused);
+export const rsmpAlarms = (): string => tableOf('Alarm', alarms, (row) => 'isNeverRaised' in row);
 
 export const rsmpCharts = (): string =>
   [
     mermaidOf(chartOf('session', sessionMachine)),
-    'Each alarm of each component:',
+    'Each alarm of each component has the following statechart:',
     mermaidOf(chartOf('alarm', alarmMachine)),
   ].join('\n\n');

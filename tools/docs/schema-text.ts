@@ -1,6 +1,8 @@
-/** Says a JSON Schema in a few words, for a table: type, unit and bounds. */
+/**
+ * Formats a JSON Schema as a short type description for reference tables: type, unit and bounds.
+ */
 
-/** What of a JSON Schema is read here. */
+/** The subset of JSON Schema that the documentation generators read. */
 export interface Schema {
   readonly type?: string;
   readonly title?: string;
@@ -42,7 +44,7 @@ const UNITS: readonly (readonly [RegExp, string])[] = [
   [/S$/, 's'],
 ];
 
-/** `name`: that of the field, which ends in its unit. */
+/** Formats the type of a schema. `name` is the field name, whose suffix determines the unit. */
 export const typeOf = (schema: Schema, name = ''): string => {
   if (schema.title) return `*${schema.title}*`;
   if (schema.const !== undefined) return `\`${schema.const}\``;
@@ -58,7 +60,7 @@ export const typeOf = (schema: Schema, name = ''): string => {
 const arrayOf = ({ items, minItems, maxItems }: Schema): string => {
   if (Array.isArray(items)) return `[${items.map((one) => typeOf(one)).join(', ')}]`;
   const counted = between(minItems, maxItems);
-  return `list of ${typeOf((items as Schema | undefined) ?? {})}${counted && `, ${counted}`}`;
+  return `array${counted && ` (length ${counted})`} of ${typeOf((items as Schema | undefined) ?? {})}`;
 };
 
 const objectOf = (schema: Schema): string => {
@@ -73,15 +75,15 @@ const numberOf = ({ type, minimum, exclusiveMinimum, maximum }: Schema, name: st
   const unit = UNITS.find(([end]) => end.test(name))?.[1];
   const most = maximum === Number.MAX_SAFE_INTEGER ? undefined : maximum;
   const least = minimum === -Number.MAX_SAFE_INTEGER ? undefined : minimum;
-  const above = exclusiveMinimum === undefined ? '' : `, above ${exclusiveMinimum}`;
+  const above = exclusiveMinimum === undefined ? '' : `, greater than ${exclusiveMinimum}`;
   const bounds = between(least, most);
   return `${type}${unit ? ` (${unit})` : ''}${bounds && `, ${bounds}`}${above}`;
 };
 
 const stringOf = ({ minLength, maxLength, pattern }: Schema): string => {
-  if (pattern && maxLength === undefined) return `text \`${pattern}\``;
+  if (pattern && maxLength === undefined) return `string matching \`${pattern}\``;
   const lengths = between(minLength, maxLength);
-  return lengths ? `text, ${lengths} characters` : 'text';
+  return lengths ? `string, ${lengths} characters` : 'string';
 };
 
 const between = (least?: number, most?: number): string => {

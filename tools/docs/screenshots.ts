@@ -1,6 +1,6 @@
 /**
- * `npm run screenshots`: takes the pictures in docs/ of a city with a fixed seed at fixed instants,
- * so that they can be reproduced.
+ * `npm run screenshots`: takes the screenshots in docs/. Each uses a simulation with a fixed seed
+ * and virtual time, so that it is reproducible.
  */
 import { mkdirSync } from 'node:fs';
 import type { Page } from 'playwright-core';
@@ -17,10 +17,10 @@ interface Picture {
   readonly seed: number;
   readonly atMs: number;
   readonly view: string;
-  /** In pixels, if the usual size is not enough. */
+  /** Viewport height in pixels, if the default is too small. */
   readonly height?: number;
   readonly done?: readonly PastAction[];
-  /** What to do on the page before the picture is taken. */
+  /** Interacts with the web UI before the screenshot is taken. */
   readonly pose?: (page: Page) => Promise<void>;
 }
 
@@ -51,7 +51,7 @@ const PICTURES: readonly Picture[] = [
     pose: async (page) => {
       await page.locator('.chart [data-active=true]').first().waitFor();
       await page.getByRole('checkbox', { name: 'details' }).uncheck();
-      // Until the new chart is laid out, the page still shows the former one.
+      // The web UI shows the previous chart until the layout of the new one is complete.
       await page.waitForTimeout(5_000);
       await page.getByRole('button', { name: 'Whole chart' }).click();
     },
@@ -82,7 +82,7 @@ const selectNode = async (page: Page, node: string): Promise<void> => {
   await page.keyboard.press('1');
 };
 
-/** The picture is taken once the city has run up to the instant. */
+/** Waits until the simulation has reached the given virtual time. */
 const isAt = async (page: Page, atMs: number): Promise<void> => {
   const track = page.locator('.track input');
   while (Number(await track.getAttribute('max')) < atMs) await page.waitForTimeout(100);
@@ -90,7 +90,7 @@ const isAt = async (page: Page, atMs: number): Promise<void> => {
 
 const folder = installed('docs/pictures/');
 mkdirSync(folder, { recursive: true });
-/** The pictures that were named, or all. */
+/** Names of the screenshots to take. If none are given, all are taken. */
 const named = process.argv.slice(2);
 const wanted = PICTURES.filter(({ name }) => named.length === 0 || named.includes(name));
 const [browser, site] = await Promise.all([launch(), serveStatic()]);

@@ -1,10 +1,13 @@
 /**
- * Makes invalid bytes from valid ones, for fuzzing: alters bits, bytes and lengths, and inserts
- * pieces of other inputs and texts that often break parsers. The same seed gives the same bytes.
+ * Mutates valid inputs for fuzzing: changes bits, bytes and lengths, and inserts fragments of other
+ * inputs and tokens that often break parsers. The output is deterministic for a given seed.
  */
 export type Random = () => number;
 
-/** The generator mulberry32. It is small, and good enough to choose places. */
+/**
+ * Creates a mulberry32 pseudo-random number generator, which is small and good enough for choosing
+ * mutations.
+ */
 export const randomFrom = (seed: number): Random => {
   let state = seed >>> 0;
   return () => {
@@ -16,7 +19,7 @@ export const randomFrom = (seed: number): Random => {
 };
 
 const text = new TextEncoder();
-/** Longer inputs have tests of their own. */
+/** Maximum length of a mutated input. Separate tests cover longer inputs. */
 const BYTES_MAX = 4_096;
 const WORDS = [
   '"__proto__":{},',
@@ -62,7 +65,7 @@ const pieceOf = (random: Random, bytes: Uint8Array): Uint8Array => {
   return bytes.subarray(at, at + below(random, 40));
 };
 
-/** Alters `bytes` in one place. */
+/** Applies one random mutation to a copy of `bytes`. */
 const changed = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Array[]): Uint8Array => {
   const at = below(random, bytes.length + 1);
   const none = new Uint8Array();
@@ -94,7 +97,7 @@ const changed = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Array[
   }
 };
 
-/** An input of the corpus, altered in one to three places. */
+/** Picks a random corpus entry and applies one to three mutations to it. */
 export const mutant = (random: Random, corpus: readonly Uint8Array[]): Uint8Array => {
   let bytes = corpus[below(random, corpus.length)] ?? new Uint8Array();
   for (let count = 1 + below(random, 3); count > 0; count -= 1) {

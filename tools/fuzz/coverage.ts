@@ -1,7 +1,6 @@
 /**
- * Reports which code has run since the last call, from the counts of blocks that the JavaScript
- * engine keeps. The fuzzer is guided by it. It needs neither an instrumented build nor a native
- * module.
+ * Collects block coverage from V8's precise coverage counters to guide the fuzzer. It needs neither
+ * an instrumented build nor a native module.
  */
 import { Session } from 'node:inspector';
 
@@ -15,14 +14,19 @@ export class Coverage {
     this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
-  /** Blocks of our code that ran for the first time since the last call. */
+  /**
+   * Returns the Greenwave code blocks that have run since the last query and were not reported as
+   * new before.
+   */
   fresh(): string[] {
     const fresh = [...this.ran()].filter((block) => !this.#known.has(block));
     for (const block of fresh) this.#known.add(block);
     return fresh;
   }
 
-  /** Blocks of our code that ran since the last call of either function. */
+  /**
+   * Returns the Greenwave code blocks that have run since the last query, and resets the counters.
+   */
   ran(): Set<string> {
     const ran = new Set<string>();
     this.#session.post('Profiler.takePreciseCoverage', (_, taken) => {

@@ -1,7 +1,6 @@
 /**
- * The fuzz targets: every place that reads bytes or text from outside. A target accepts any bytes,
- * and throws only if the reader is wrong: if it throws what it must not, or returns what it must
- * not.
+ * Fuzz targets for every parser of untrusted bytes or text. A target accepts arbitrary bytes, and
+ * throws only if the parser has a bug: it throws an unexpected error or returns an invalid result.
  */
 
 import { readSumoConfig } from '../../integrations/sumo/config.ts';
@@ -27,7 +26,7 @@ import { readJournal } from '../../visualizer/sources/file-source.ts';
 
 export interface Target {
   readonly name: string;
-  /** Valid inputs to start from. */
+  /** Seed corpus of valid inputs. */
   readonly corpus: readonly Uint8Array[];
   readonly run: (bytes: Uint8Array) => void;
 }
@@ -75,7 +74,11 @@ const codec: Target = {
   corpus: plain,
   run: (bytes) => {
     const decoded = decode(bytes);
-    if ('refused' in decoded) assert(decoded.refused.length < 1_000, 'a refusal is a line');
+    if ('refused' in decoded)
+      assert(
+        decoded.refused.length < 1_000,
+        'a rejection reason must be shorter than 1,000 characters',
+      );
     else JSON.stringify(decoded);
   },
 };
@@ -86,7 +89,7 @@ const envelope: Target = {
   run: (bytes) => {
     const opened = ring.open(bytes);
     const isOurs = sealedTexts.has(lenient.decode(bytes));
-    assert('fault' in opened || isOurs, 'what was never sealed does not open');
+    assert('fault' in opened || isOurs, 'a modified message must fail authentication');
   },
 };
 
@@ -97,16 +100,19 @@ const frames: Target = {
     const reader = new FrameReader();
     const whole = lenient.decode(bytes).split('\n').length - 1;
     let heard = 0;
-    // The first byte decides where the stream is cut.
+    // The first byte determines where the stream is split into two chunks.
     const cut = (bytes[0] ?? 0) % (bytes.length + 1);
     for (const piece of [bytes.subarray(0, cut), bytes.subarray(cut)]) {
       const isRead = reader.read(piece, (frame) => {
         heard += 1;
-        assert(frame.length <= FRAME_BYTES_MAX && !frame.includes(10), 'a frame is one line');
+        assert(
+          frame.length <= FRAME_BYTES_MAX && !frame.includes(10),
+          'a frame must be a single line within the size limit',
+        );
       });
-      assert(isRead, 'short frames are read');
+      assert(isRead, 'frames within the size limit must be accepted');
     }
-    assert(heard === whole, 'each line is a frame');
+    assert(heard === whole, 'each line must produce exactly one frame');
   },
 };
 
@@ -157,7 +163,11 @@ const district: Target = {
     try {
       const { value, list } = parseBytes('file', bytes, 'district');
       const result = checkDistrict(value);
-      if ('problems' in result) assert(list(result.problems).length > 0, 'a refusal says why');
+      if ('problems' in result)
+        assert(
+          list(result.problems).length > 0,
+          'a rejected district file must have an error message',
+        );
     } catch (error) {
       if (!(error instanceof OperatorError)) throw error;
     }
@@ -179,7 +189,7 @@ const journal: Target = {
     try {
       readJournal(text, 'file');
     } catch (error) {
-      // This error is shown to the person who opened the file, and the page goes on.
+      // The web UI displays this error to the user who opened the file, and keeps running.
       if (!(error instanceof Error) || error instanceof RangeError) throw error;
     }
     readLineFromNode(text);
@@ -207,7 +217,7 @@ const traci: Target = {
   },
 };
 
-/** A street with a traffic light, which a minor road joins. */
+/** A SUMO network with one signalised junction, at which a minor road joins a street. */
 const street = `<net>
 <edge id="a"><lane id="a_0" index="0" speed="14" length="90" shape="0,0 90,0"/></edge>
 <edge id="b"><lane id="b_0" index="0" speed="14" length="90" shape="99,-90 99,-9" allow="bus"/></edge>

@@ -1,7 +1,7 @@
 /**
- * `npm run fuzz`: feeds altered messages and files to every reader, guided by code coverage: an
- * input that reaches new code is kept and altered further. If a reader fails, the input is written
- * to a file and the exit code is 1.
+ * `npm run fuzz`: coverage-guided fuzzer for all parsers of messages and files. An input that
+ * reaches new code is added to the corpus and mutated further. If a parser fails, the input is
+ * written to a file and the exit code is 1.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,13 +11,13 @@ import { mutant, randomFrom } from './byte-mutator.ts';
 import { Coverage } from './coverage.ts';
 import { type Target, targets } from './fuzz-targets.ts';
 
-/** The number of inputs between two looks at the coverage. */
+/** Number of inputs between coverage checks. */
 const CASES = 500;
 /**
- * An input that takes longer counts as a failure, because readers have to be fast for any input.
+ * Time limit for one input. Exceeding it is a failure, because parsers must be fast for any input.
  */
 const CASE_MS_MAX = 1_000;
-/** The number of inputs kept for a target. */
+/** Maximum corpus size per target. */
 const CORPUS_MAX = 300;
 
 interface Options {
@@ -29,12 +29,12 @@ interface Options {
 }
 
 const options = new Command('fuzz')
-  .description('Fuzzes every reader of bytes and files, guided by the code that they reach.')
-  .option('--for <seconds>', 'how long each target is fuzzed', seconds, 20)
+  .description('Runs a coverage-guided fuzzer on every parser of messages and files.')
+  .option('--for <seconds>', 'fuzzing time per target', seconds, 20)
   .option('--only <target>', `one of ${targets.map(({ name }) => name).join(', ')}`)
-  .option('--corpus <dir>', 'folder of what was found to reach something', 'test/tools/fuzz/corpus')
-  .option('--keep', 'write down what reached something new')
-  .option('--seed <number>', 'what the changes are drawn from', `${Date.now() % 1_000_000}`)
+  .option('--corpus <dir>', 'directory of the saved corpus', 'test/tools/fuzz/corpus')
+  .option('--keep', 'save inputs that reach new code to the corpus')
+  .option('--seed <number>', 'random seed for the mutations', `${Date.now() % 1_000_000}`)
   .parse()
   .opts<Options>();
 
@@ -45,7 +45,9 @@ const kept = (folder: string): Uint8Array[] => {
     .map((name) => readFileSync(join(folder, name)));
 };
 
-/** Describes what is wrong with the reader, if this input shows it. */
+/**
+ * Runs a target on one input. Returns a description of the failure, or undefined if there is none.
+ */
 const faultOf = ({ run }: Target, bytes: Uint8Array): string | undefined => {
   const startMs = performance.now();
   try {
@@ -62,9 +64,7 @@ interface Reached {
   readonly fresh: readonly string[];
 }
 
-/**
- * Finds the input that reached new code by trying half of the candidates again, then half of these.
- */
+/** Bisects a batch of inputs to find the one that reached new code. */
 const causeOf = (
   target: Target,
   tried: readonly Uint8Array[],
@@ -97,7 +97,7 @@ const fuzz = (target: Target): boolean => {
       if (fault === undefined) continue;
       const file = join(folder, `fault-${Date.now()}`);
       writeFileSync(file, bytes);
-      process.stderr.write(`${target.name}: ${fault}\nThe input is ${file}\n`);
+      process.stderr.write(`${target.name}: ${fault}\nThe failing input was saved to ${file}\n`);
       coverage.close();
       return false;
     }
@@ -111,9 +111,7 @@ const fuzz = (target: Target): boolean => {
   }
   coverage.close();
   const count = cases.toLocaleString('en');
-  process.stdout.write(
-    `${target.name}: ${count} cases, ${found} reached something new, no fault\n`,
-  );
+  process.stdout.write(`${target.name}: ${count} cases, ${found} reached new code, no failures\n`);
   return true;
 };
 

@@ -1,6 +1,6 @@
 /**
- * Runs tests on mutants of a machine, several in one process, because starting a process takes
- * longer than the tests do. Mutants that hang or crash the process count as killed.
+ * Runs tests on the mutants of a machine. Mutants are batched into one process, because starting a
+ * process takes longer than the tests. A mutant that hangs or crashes the process counts as killed.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,23 +11,24 @@ import type { Mutation } from './mutations.ts';
 import { ROOT } from './subjects.ts';
 import type { MutantJob } from './suite.ts';
 
-/** Mutants in one process. */
+/** Number of mutants per process. */
 const BATCH = 25;
 /**
- * The id of the unchanged machine. If the tests fail on it, their result on mutants means nothing.
+ * Id of the unmodified machine, which serves as a control. If the tests fail on it, the results for
+ * the mutants are invalid.
  */
 const CONTROL = 'control';
 /**
- * Longer than any single test takes: a process that writes nothing for so long hangs. In
- * milliseconds.
+ * Time without output after which a process is considered hung. It exceeds the duration of any
+ * single test.
  */
 const SILENT_MS_MAX = 45_000;
 const LOOK_EVERY_MS = 500;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /**
- * The compiled program, even if this file runs from source, because a new process cannot run
- * TypeScript.
+ * Path of the compiled runner. It is used even if this file runs from source, because the child
+ * process cannot execute TypeScript.
  */
 const runner = `${ROOT}dist/tools/mutation/run.js`;
 
@@ -35,18 +36,18 @@ export interface Trial {
   readonly machine: string;
   readonly mutations: readonly Mutation[];
   readonly tests: readonly string[];
-  /** Processes at once. */
+  /** Number of parallel processes. */
   readonly jobs: number;
 }
 
-/** Functions that end the processes that are running. */
+/** Functions that kill the currently running child processes. */
 const running = new Set<() => void>();
 const stop = () => {
   for (const end of running) end();
   process.exit(1);
 };
 
-/** The mutants on which all tests pass. */
+/** Returns the surviving mutants, on which all tests pass. */
 export const findSurvivors = async (trial: Trial): Promise<readonly Mutation[]> => {
   const waiting = [...trial.mutations];
   const alive = new Set<string>();
@@ -72,7 +73,7 @@ const judgeBatch = async ({ machine, tests }: Trial, batch: readonly Mutation[])
   const folder = mkdtempSync(resolve('.greenwave', 'mutants-'));
   try {
     const journal = join(folder, 'journal');
-    const order: MutantJob = {
+    const job: MutantJob = {
       replaced: fileOfMachine(machine),
       mutants: {
         ...Object.fromEntries(batch.map(({ source }, k) => [k, source])),
@@ -81,8 +82,8 @@ const judgeBatch = async ({ machine, tests }: Trial, batch: readonly Mutation[])
       tests: tests.map((path) => resolve(path)),
       journal,
     };
-    const path = join(folder, 'order.json');
-    writeFileSync(path, JSON.stringify(order));
+    const path = join(folder, 'job.json');
+    writeFileSync(path, JSON.stringify(job));
     await run(path, journal);
     return verdictsIn(readOr(journal), batch);
   } finally {
@@ -92,10 +93,11 @@ const judgeBatch = async ({ machine, tests }: Trial, batch: readonly Mutation[])
 
 const readOr = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 
-/** Resolves when the process has ended. A process that hangs is killed. */
+/** Runs one batch in a child process and resolves when it exits. Kills the process if it hangs. */
 const run = async (path: string, journal: string): Promise<void> => {
   const child = spawn(process.execPath, [runner, path], { stdio: 'ignore', detached: true });
-  // Kills the whole process group, because the tests run in a process that this one started.
+  // Kills the whole process group, because the runner executes the tests in a child process of its
+  // own.
   const end = () => {
     if (child.exitCode === null) process.kill(-(child.pid as number), 'SIGKILL');
   };
@@ -111,7 +113,10 @@ const run = async (path: string, journal: string): Promise<void> => {
   running.delete(end);
 };
 
-/** The last mutant that began without a result has hung. Those after it still have to be tested. */
+/**
+ * Parses the results of a batch. If the last started mutant has no result, it hung or crashed, and
+ * the mutants after it are still untested.
+ */
 const verdictsIn = (journal: string, batch: readonly Mutation[]) => {
   const lines = journal
     .trimEnd()
@@ -121,8 +126,8 @@ const verdictsIn = (journal: string, batch: readonly Mutation[]) => {
     new Set(lines.flatMap(([said, id]) => (said === word && id !== undefined ? [id] : [])));
   const [killed, lives] = [idsOf('killed'), idsOf('lives')];
   const last = lines.findLast(([said]) => said === 'begun')?.[1];
-  if (last === undefined) throw new Error('the tests of mutants do not start');
-  if (killed.has(CONTROL)) throw new Error('the tests fail on the machine as it stands');
+  if (last === undefined) throw new Error('the mutation test runner failed to start');
+  if (killed.has(CONTROL)) throw new Error('the tests fail on the unmodified machine');
   const isJudged = (k: number) =>
     [killed, lives].some((ids) => ids.has(String(k))) || String(k) === last;
   return {

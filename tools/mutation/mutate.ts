@@ -1,7 +1,7 @@
 /**
- * `npm run mutants`: measures how many mutants of a machine its tests kill. There are two
- * independent judges: the generated tests, and the tests that do not come from the machine. The
- * exit code is 1 if the survivors differ from those listed in `survivors.ts`.
+ * `npm run mutants`: measures how many mutants of a machine its tests kill. The generated tests and
+ * the hand-written tests are scored independently. The exit code is 1 if the survivors differ from
+ * those listed in `survivors.ts`.
  */
 import { Command } from 'commander';
 import { wholeNumber } from '../../cli/options/options.ts';
@@ -17,9 +17,9 @@ interface Options {
 }
 
 const program = new Command('mutants')
-  .argument('[machine...]', `of ${SUBJECTS.join(', ')}`, SUBJECTS)
-  .option('--jobs <count>', 'processes at once', wholeNumber(1, 64), 2)
-  .option('--judge <judge>', `only ${JUDGES.join(' or ')}`)
+  .argument('[machine...]', `machines to mutate: ${SUBJECTS.join(', ')}`, SUBJECTS)
+  .option('--jobs <count>', 'number of parallel processes', wholeNumber(1, 64), 2)
+  .option('--judge <judge>', `run only this test suite: ${JUDGES.join(' or ')}`)
   .action(async (machines: readonly Subject[], options: Options) => {
     for (const machine of machines) {
       for (const judge of JUDGES.filter((one) => one === (options.judge ?? one))) {
@@ -27,7 +27,9 @@ const program = new Command('mutants')
         let alive = mutations;
         for (const tests of roundsOf(judge, machine)) {
           alive = await findSurvivors({ machine, mutations: alive, tests, jobs: options.jobs });
-          process.stderr.write(`${machine}: ${alive.length} live after ${tests.join(', ')}\n`);
+          process.stderr.write(
+            `${machine}: ${alive.length} mutants survived ${tests.join(', ')}\n`,
+          );
         }
         report(machine, judge, { mutations, alive });
       }
@@ -48,13 +50,11 @@ const report = (machine: Subject, judge: Judge, { mutations, alive }: Result): v
   const known = new Set(survivorsIn(survivors[machine][judge]).alive);
   for (const { line, name } of alive) {
     const isNew = !known.delete(name);
-    print(
-      `  lives: ${fileOfMachine(machine)}:${line} ${name}${isNew ? ', which is not expected' : ''}`,
-    );
+    print(`  survived: ${fileOfMachine(machine)}:${line} ${name}${isNew ? ' (unexpected)' : ''}`);
     if (isNew) process.exitCode = 1;
   }
   for (const name of known) {
-    print(`  is killed, though it is said to live: ${name}`);
+    print(`  killed, but listed as a survivor: ${name}`);
     process.exitCode = 1;
   }
 };

@@ -1,6 +1,6 @@
 /**
- * Finds the places in a machine's source where one thing can be made wrong: a guard, a target, an
- * assignment, an action. Each mutant differs in one place, as after a mistake in an edit.
+ * Generates mutants from a machine's source by changing a guard, a transition target, an assignment
+ * or an action. Each mutant contains exactly one change, like a typical editing mistake.
  */
 import { parseAst } from 'vite';
 
@@ -9,7 +9,7 @@ export type MutationKind = 'guard' | 'target' | 'assignment';
 export interface Mutation {
   readonly kind: MutationKind;
   readonly line: number;
-  /** The place and the change. It is unique within a machine. */
+  /** Describes the location and the change. Unique within a machine. */
   readonly name: string;
   readonly source: string;
 }
@@ -24,7 +24,7 @@ interface Node {
 const isNode = (value: unknown): value is Node =>
   typeof value === 'object' && value !== null && 'type' in value && 'start' in value;
 
-/** Visits every node, with its ancestors, the outermost first. */
+/** Visits every AST node with its ancestors, ordered from the root down. */
 const walk = (
   node: Node,
   above: readonly Node[],
@@ -50,14 +50,14 @@ const calleeOf = (node: Node): string => {
   return String(callee['name'] ?? (callee['property'] as Node | undefined)?.['name'] ?? '');
 };
 
-/** Whether a block consists of a call of `assertEvent` and one more statement. */
+/** True if a block consists of an `assertEvent` call and exactly one other statement. */
 const isAssertionAndOneStatement = (block: Node): boolean => {
   const [first, ...rest] = block.type === 'BlockStatement' ? (block['body'] as Node[]) : [];
   const call = first?.['expression'];
   return isNode(call) && calleeOf(call) === 'assertEvent' && rest.length === 1;
 };
 
-/** Whether the last node of a path is a named or inline guard. */
+/** True if the last AST node of a path is the function of a named or inline guard. */
 const isGuardFunction = (path: readonly Node[]): boolean =>
   path.at(-1)?.type === 'ArrowFunctionExpression' &&
   (propertyName(path.at(-2)) === 'guard' ||
@@ -74,7 +74,7 @@ const OPPOSITE: Readonly<Record<string, string>> = {
 
 export class Mutations {
   readonly #text: string;
-  /** The ids of states, by which targets can name them. */
+  /** State ids that a mutated transition can target. */
   readonly #states: readonly string[];
   readonly #found: Mutation[] = [];
   readonly #counts = new Map<string, number>();
@@ -100,7 +100,10 @@ export class Mutations {
     if (node.type === 'ObjectExpression') this.#breakAssignment(node, above);
   }
 
-  /** Whether a node is the whole expression that a guard returns, at most after `assertEvent`. */
+  /**
+   * True if an AST node is the entire expression that a guard returns, optionally after an
+   * `assertEvent` call.
+   */
   #isGuardBody(node: Node, above: readonly Node[]): boolean {
     const [block, statement] = above.slice(-2);
     if (block && statement?.type === 'ReturnStatement' && isAssertionAndOneStatement(block)) {
@@ -146,7 +149,7 @@ export class Mutations {
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
-    // Only target mutants are counted, so that editing a guard or an action renames none of them.
+    // Counts only target mutants, so that editing a guard or an action does not change their names.
     const count = this.#found.filter(({ kind }) => kind === 'target').length;
     const other = others[count % others.length];
     if (other === undefined) return;
@@ -154,7 +157,7 @@ export class Mutations {
     if (propertyName(node) === 'target') this.#remove('target', node, `target ${name} removed`);
   }
 
-  /** Removes each action that the chart names. */
+  /** Generates a mutant without the action for each named action in the statechart. */
   #breakActions(node: Node, above: readonly Node[]): void {
     if (node.type !== 'Literal' || typeof node['value'] !== 'string') return;
     if (!above.some((one) => calleeOf(one) === 'createMachine')) return;
@@ -168,7 +171,8 @@ export class Mutations {
   }
 
   /**
-   * Removes each field that an action assigns, and the second operand of each sum and difference.
+   * Generates mutants that omit an assigned field, or the second operand of an addition or
+   * subtraction in its value.
    */
   #breakAssignment(node: Node, above: readonly Node[]): void {
     if (!above.some((one) => calleeOf(one) === 'assign') && !isNextState(above)) return;
@@ -195,7 +199,7 @@ export class Mutations {
     );
   }
 
-  /** Removes an element of a list, with the comma after it. */
+  /** Adds a mutant that removes a list element and its trailing comma. */
   #remove(kind: MutationKind, { start, end }: Node, what: string): void {
     const comma = /^\s*,/.exec(this.#text.slice(end))?.[0].length ?? 0;
     this.#add(kind, { type: '', start, end: end + comma }, '', what);
@@ -221,9 +225,15 @@ export class Mutations {
   }
 }
 
-/** `next: { … }` is the whole context after a step of the log. */
+/**
+ * True for the value of a `next: { … }` property, which holds the complete context after a log
+ * operation.
+ */
 const isNextState = (above: readonly Node[]): boolean => propertyName(above.at(-1)) === 'next';
 
-/** The name that a place belongs to: the last property before it that begins a line. */
+/**
+ * Returns the label for a source position: the name of the last preceding property that starts a
+ * line.
+ */
 const nameAround = (before: string): string =>
   [...before.matchAll(/^ {2,14}'?([\w.]+)'?: /gm)].at(-1)?.[1] ?? 'the machine';

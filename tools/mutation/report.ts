@@ -1,18 +1,21 @@
-/** Mutants in the manual: how many are killed (docs/testing.md), and why the others survive. */
+/**
+ * Generates the mutation scores in docs/testing.md and the list of surviving mutants with their
+ * reasons.
+ */
 import { JUDGES, type Judge, mutationsOf, SUBJECTS } from './subjects.ts';
 import { survivors, survivorsIn } from './survivors.ts';
 
 const TITLES: Readonly<Record<Judge, string>> = {
   generated: 'by the generated tests',
-  byHand: 'by tests written by hand',
+  byHand: 'by the hand-written tests',
 };
 
 const share = (killed: number, all: number): string =>
-  `${killed} of ${all}, ${((100 * killed) / all).toFixed(1)} %`;
+  `${killed} of ${all} (${((100 * killed) / all).toFixed(1)} %)`;
 
 export const mutantScores = (): string =>
   [
-    `| machine | killed ${TITLES.generated} | without mutants that change no behaviour | killed ${TITLES.byHand} |`,
+    `| Machine | Killed ${TITLES.generated} | Excluding equivalent mutants | Killed ${TITLES.byHand} |`,
     '|---|---|---|---|',
     ...SUBJECTS.map((machine) => {
       const all = mutationsOf(machine).length;

@@ -1,6 +1,6 @@
 /**
- * Runs tests with one source file replaced by mutants of it. Each mutant has its own instances of
- * all modules that depend on it. The tests run in a process of their own, because a mutant may
+ * Runs tests with one source file replaced by its mutants. Each mutant gets its own instances of
+ * all modules that depend on that file. The tests run in a separate process, because a mutant may
  * hang.
  */
 import { readFileSync } from 'node:fs';
@@ -9,13 +9,13 @@ import { startVitest } from 'vitest/node';
 import type { MutantJob } from './suite.ts';
 
 const SUITE = 'tools/mutation/suite.ts';
-/** Modules that no mutant can change are loaded once. */
+/** Modules that no mutant affects. They are loaded only once. */
 const SHARED = /\/(protocol|node_modules)\//;
 
 const [path = ''] = process.argv.slice(2);
-const order = JSON.parse(readFileSync(path, 'utf8')) as MutantJob;
+const job = JSON.parse(readFileSync(path, 'utf8')) as MutantJob;
 
-/** The id of the mutant to which a module belongs. */
+/** Extracts the mutant id from a module id. */
 const mutantOf = (id: string | undefined): string | undefined =>
   /\?mutant=(.+)$/.exec(id ?? '')?.[1];
 
@@ -31,7 +31,7 @@ const vitest = await startVitest(
     testTimeout: 60_000,
     isolate: false,
     pool: 'forks',
-    provide: { order },
+    provide: { job },
   },
   {
     plugins: [
@@ -48,8 +48,8 @@ const vitest = await startVitest(
           const mutant = mutantOf(id);
           if (mutant === undefined) return undefined;
           const file = id.replace(/\?.*$/, '');
-          const isReplaced = file.endsWith(`/${order.replaced}`);
-          return isReplaced ? order.mutants[mutant] : readFileSync(file, 'utf8');
+          const isReplaced = file.endsWith(`/${job.replaced}`);
+          return isReplaced ? job.mutants[mutant] : readFileSync(file, 'utf8');
         },
       },
     ],

@@ -1,4 +1,4 @@
-/** The machines that are mutated, and the tests that judge the mutants. */
+/** Lists the machines under mutation testing and the test suites that run against their mutants. */
 
 import { readFileSync } from 'node:fs';
 import { installed } from '../../runtime/files/installation.ts';
@@ -7,7 +7,7 @@ import { allMachines } from '../../simulation/test-generator/event-domains/all-m
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { type Mutation, Mutations } from './mutations.ts';
 
-/** The root of the project, from `bench/` and from `dist/tools/bench/`. */
+/** Package root, whether this file runs from source or from `dist/`. */
 export const ROOT = installed('./');
 
 export const JUDGES = ['generated', 'byHand'] as const;
@@ -21,8 +21,8 @@ const consensus = tablesOf('consensus');
 const signalControl = tablesOf('signal-control');
 
 /**
- * Tests that do not come from the machine, in rounds: the fast ones first, the slower ones for the
- * mutants that survive.
+ * Hand-written tests of each machine, in rounds. The fast tests run first, and the slower ones run
+ * only on the surviving mutants.
  */
 const BY_HAND = {
   election: [consensus('quorum', 'election', 'election-terms', 'former-voter')],
@@ -44,13 +44,16 @@ const BY_HAND = {
 export type Subject = keyof typeof BY_HAND;
 export const SUBJECTS = Object.keys(BY_HAND) as readonly Subject[];
 
-/** Each round tests the survivors of the round before. */
+/**
+ * Returns the test files of a suite, grouped into rounds. Each round tests only the survivors of
+ * the previous round.
+ */
 export const roundsOf = (judge: Judge, machine: Subject): readonly (readonly string[])[] =>
   judge === 'generated' ? [[`test/generated/${machine}.test.ts`]] : BY_HAND[machine];
 
 export const mutationsOf = (name: Subject): readonly Mutation[] => {
   const { machine } = allMachines.find((one) => one.name === name) ?? {};
-  if (!machine) throw new Error(`there is no machine ${name}`);
+  if (!machine) throw new Error(`unknown machine ${name}`);
   const states = nodesIn(machine.root).filter(({ type }) => type === 'atomic');
   const text = readFileSync(`${ROOT}${fileOfMachine(name)}`, 'utf8');
   const ids = states.map(({ id }) => id);

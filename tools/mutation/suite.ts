@@ -1,28 +1,32 @@
 /**
- * Runs the same tests once for each mutant of a machine. `tools/mutation/run.ts` loads separate
- * modules for each. Every result is written to a file at once, because the next mutant may hang.
+ * Vitest suite that runs the same tests once for each mutant of a machine. `tools/mutation/run.ts`
+ * loads separate module instances for each mutant. Every result is written to a file immediately,
+ * because the next mutant may hang.
  */
 import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, inject, test } from 'vitest';
 
-/** What the tests of mutants need to know. */
+/** Input for one batch of mutation tests. */
 export interface MutantJob {
   /** The source file to replace, and the source of each mutant by its id. */
   readonly replaced: string;
   readonly mutants: Readonly<Record<string, string>>;
   /** Paths of the test files. */
   readonly tests: readonly string[];
-  /** The file for results: `begun 7`, `killed 7`, `lives 7`. */
+  /**
+   * Path of the result file, which gets lines such as `begun 7`, `killed 7` and `lives 7`
+   * (survived).
+   */
   readonly journal: string;
 }
 
 declare module 'vitest' {
   export interface ProvidedContext {
-    order: MutantJob;
+    job: MutantJob;
   }
 }
 
-const { mutants, tests, journal } = inject('order');
+const { mutants, tests, journal } = inject('job');
 const note = (word: string, id: string) => appendFileSync(journal, `${word} ${id}\n`);
 
 for (const id of Object.keys(mutants)) {
@@ -31,7 +35,7 @@ for (const id of Object.keys(mutants)) {
     note('begun', id);
     beforeAll(() => note('begun', id));
     beforeEach(({ skip, onTestFailed }) => {
-      // One failed test is enough.
+      // Skips the remaining tests once one has killed the mutant.
       skip(isKilled);
       onTestFailed(() => {
         isKilled = true;
@@ -40,7 +44,7 @@ for (const id of Object.keys(mutants)) {
     afterAll(() => note(isKilled ? 'killed' : 'lives', id));
     for (const file of tests) {
       await import(`${file}?mutant=${id}`).catch((error: unknown) => {
-        test('can be loaded', () => {
+        test('the test file loads', () => {
           throw error;
         });
       });

@@ -1,6 +1,6 @@
 /**
- * What it costs to be the centre of a city: processor time and memory of `greenwave centre` while
- * all districts tell as much as real ones would, and how late it shows their events.
+ * Measures the CPU time, memory and event latency of `greenwave centre` while simulated districts
+ * publish messages at realistic rates.
  */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -10,16 +10,16 @@ import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 
-/** Until every intersection has sent a part of its log. In milliseconds. */
+/** Warm-up time, long enough for every intersection to publish one chunk of its event log. */
 const SETTLE_MS = 65_000;
 const SAMPLE_MS = 10_000;
 
 export interface CentreCost {
-  /** Of one core, in each sample. In percent. */
+  /** CPU usage of the control centre in each sample, as a percentage of one core. */
   readonly cpuPercent: number[];
   readonly serverCpuPercent: number[];
   readonly memoryMB: number[];
-  /** From each event until the centre has printed it. */
+  /** Latency of each event, from its creation until the control centre prints it. */
   readonly delaysMs: number[];
 }
 

@@ -1,7 +1,8 @@
 /**
- * `node dist/tools/bench/city/centre-page.js [FOLDER]`: how long the main thread of Chromium works for a
- * frame of the centre's page with 3,000 intersections. It counts processor time, which a busy host
- * changes least. Pictures of the city and of a district go into the folder.
+ * `node dist/tools/bench/city/centre-page.js [FOLDER]`: measures Chromium's main-thread time per
+ * frame for the control centre's web UI with 3,000 intersections. It uses CPU time, which is the
+ * least sensitive to host load. If FOLDER is given, screenshots of the city view and of one
+ * district are saved there.
  */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -18,7 +19,7 @@ const DISTRICTS = 100;
 const INTERSECTIONS = 3000;
 const FRAMES = 120;
 const SECONDS = 15;
-/** Until every district has sent its map. In milliseconds. */
+/** Warm-up time, long enough for every district to publish its map. */
 const SETTLE_MS = 12_000;
 
 const measure = async (page: Page, pictures: string | undefined) => {
@@ -41,19 +42,19 @@ const measure = async (page: Page, pictures: string | undefined) => {
       .sort((a, b) => a - b);
     const at = (share: number) => times[Math.round(share * (count - 1))]?.toFixed(1);
     process.stdout.write(
-      `${what}: median ${at(0.5)} ms, 5 % to 95 % ${at(0.05)} to ${at(0.95)}, most ${at(1)}, n = ${count}\n`,
+      `${what}: median ${at(0.5)} ms, p5 to p95 ${at(0.05)} to ${at(0.95)}, max ${at(1)}, n = ${count}\n`,
     );
   };
   const { mouse } = page;
-  await figure('a second of updates', SECONDS, () => wait(980));
+  await figure('one second of updates', SECONDS, () => wait(980));
   if (pictures) await page.screenshot({ path: join(pictures, 'city.png') });
   await mouse.move(600, 450);
   await mouse.down();
-  await figure('a frame of panning', FRAMES, (k) =>
+  await figure('one frame of panning', FRAMES, (k) =>
     mouse.move(600 + 60 * Math.sin(k / 5), 450 + 30 * Math.cos(k / 5)),
   );
   await mouse.up();
-  await figure('a frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
+  await figure('one frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
   await mouse.click(240, 130);
   await page.locator('[data-shown]').waitFor();
   if (pictures) await page.screenshot({ path: join(pictures, 'district.png') });

@@ -1,8 +1,8 @@
 /**
- * Two districts that share their traffic: intersections a3 and a4 of the arterial, each with a
- * network and a log of its own, and beside it a gateway that observes it as a real one does. The
- * gateways meet on a simulated message bus, and the queue model drives on all streets at once.
- * Everything is in virtual time.
+ * Simulates two adjacent districts that exchange traffic, in virtual time. The districts consist of
+ * intersections a3 and a4 of the bundled arterial. Each has its own network, replicated log and
+ * gateway, which joins as an observer like a real gateway. The gateways communicate over a
+ * simulated message bus, and a single queue model moves the vehicles of both districts.
  */
 import { readFileSync } from 'node:fs';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
@@ -21,13 +21,15 @@ import { random } from '../../../simulation/district/random.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
 import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 
-/** When the time of day of both gateways begins. */
+/** Wall-clock time of both gateways at the start of the simulation. */
 const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
 const STEP_MS = 1_000;
-/** Messages between the districts take at most this long. In milliseconds. */
+/**
+ * Interval at which messages between the districts are delivered, and thus their maximum latency.
+ */
 const TURN_MS = 250;
 
-/** Both intersections as one district, before it is cut. */
+/** Returns a district with both intersections, which is later split in two. */
 const bothIntersections = (): DistrictFile => {
   const text = readFileSync(shippedDistrict, 'utf8');
   const { plans: _, ...arterial } = JSON.parse(text) as DistrictFile;
@@ -43,9 +45,9 @@ const bothIntersections = (): DistrictFile => {
 
 interface JoinedOptions {
   readonly seed: number;
-  /** Vehicles an hour that enter from outside. */
+  /** Number of vehicles per hour that enter the network from outside. */
   readonly perHour: number;
-  /** Whether the districts have gateways. */
+  /** True if the districts exchange arrival forecasts through gateways. */
   readonly isTold: boolean;
 }
 
@@ -67,7 +69,7 @@ export class JoinedDistricts {
   readonly #model: QueueModel;
   readonly #sensors: QueueSensors;
   #messages: Message[] = [];
-  /** The delay of each vehicle when it last passed a stop line. In seconds. */
+  /** Cumulative delay of each vehicle at the last stop line that it crossed, in seconds. */
   readonly #delays = new Map<number, number>();
   #nowMs = 0;
 
@@ -87,15 +89,15 @@ export class JoinedDistricts {
     this.members = districts.map((one, k) => this.#join(withDefaults(one), { seed, k, isTold }));
   }
 
-  /** The node at an intersection. */
+  /** Returns the simulated node that controls an intersection. */
   nodeAt(intersection: string): CityNode {
     const { city, district } = this.#memberAt(intersection);
     return city.place(district.intersections.find(({ id }) => id === intersection)?.node ?? '');
   }
 
   /**
-   * Lets time pass. Returns the delay of each vehicle at each intersection that it has passed
-   * meanwhile. In seconds.
+   * Advances virtual time. Returns the delay, in seconds, of each vehicle at each intersection that
+   * it crossed during that time.
    */
   async run(seconds: number): Promise<number[]> {
     const delays: number[] = [];
@@ -109,7 +111,10 @@ export class JoinedDistricts {
     return delays;
   }
 
-  #join(district: District, { seed, k, isTold }: { seed: number; k: number; isTold: boolean }) {
+  #join(
+    district: District,
+    { seed, k, isTold }: { seed: number; k: number; isTold: boolean },
+  ): Member {
     const city = createCity({
       seed: seed * 10 + k,
       district,
@@ -146,7 +151,7 @@ export class JoinedDistricts {
     const found = this.members.find(({ district }) =>
       district.intersections.some(({ id }) => id === intersection),
     );
-    assert(found, `no intersection ${intersection}`);
+    assert(found, `unknown intersection ${intersection}`);
     return found;
   }
 
@@ -160,7 +165,10 @@ export class JoinedDistricts {
     }
   }
 
-  /** One second of traffic. */
+  /**
+   * Advances the traffic model by one second. Returns the delays of the vehicles that crossed a
+   * stop line.
+   */
   #drive(): number[] {
     const passings = this.#model.step();
     for (const [intersection, read] of this.#sensors.read(passings)) {
@@ -174,16 +182,16 @@ export class JoinedDistricts {
   }
 }
 
-/** The city is founded, and learns how many vehicles come. In seconds. */
+/** Warm-up time for the clusters to bootstrap and to estimate the traffic demand. */
 const BEFORE_S = 300;
 const MEASURED_S = 3_600;
 
 /**
- * The mean delay of a vehicle at an intersection in an hour of the same demand, without and with
- * gateways. In seconds.
+ * Measures the mean delay per vehicle and intersection, in seconds, with and without cross-border
+ * forecasts. Both runs simulate one hour of identical demand.
  */
 export const borderDelays = async (
-  options: Omit<JoinedOptions, 'isTold'>,
+  options: Pick<JoinedOptions, 'seed' | 'perHour'>,
 ): Promise<{ readonly untold: number; readonly told: number }> => {
   const mean = async (isTold: boolean) => {
     const districts = new JoinedDistricts({ ...options, isTold });

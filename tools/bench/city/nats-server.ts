@@ -1,4 +1,7 @@
-/** A NATS server of our own, for measurements and tests: on 127.0.0.1, with its store in a folder. */
+/**
+ * Runs a private NATS server on 127.0.0.1 for benchmarks and tests, with its store in a given
+ * directory.
+ */
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -13,7 +16,10 @@ export class NatsServer {
   readonly #file: string;
   #process: MeasuredProcess | undefined;
 
-  /** `settings`: its whole configuration file, in which it listens at `port`. */
+  /**
+   * `config` is the complete content of the configuration file. It must make the server listen on
+   * `port`.
+   */
   constructor(port: number, folder: string, settings = simple(port, folder)) {
     this.#port = port;
     this.url = `nats://127.0.0.1:${port}`;
@@ -21,25 +27,25 @@ export class NatsServer {
     writeFileSync(this.#file, settings);
   }
 
-  /** Resolves when it can be reached. */
+  /** Starts the server and resolves when it accepts connections. */
   async start(): Promise<MeasuredProcess> {
     this.#process = new MeasuredProcess('nats-server', ['-c', this.#file]);
     const untilMs = Date.now() + START_MS_MAX;
     while (!(await isOpen(this.#port))) {
-      if (Date.now() > untilMs) throw new Error(`nats-server cannot be reached at ${this.url}`);
+      if (Date.now() > untilMs) throw new Error(`nats-server is not reachable at ${this.url}`);
       await wait(50);
     }
     return this.#process;
   }
 
-  /** Ends it. What it has stored stays, and it can start again. */
+  /** Kills the server. Its stored data is retained, so it can be restarted. */
   async stop(): Promise<void> {
     await this.#process?.kill();
     this.#process = undefined;
   }
 }
 
-/** Anybody on this host may use it, and it has no domain. */
+/** Returns a server configuration without authentication and without a JetStream domain. */
 const simple = (port: number, folder: string): string =>
   `listen: "127.0.0.1:${port}"\njetstream { store_dir: "${folder}" }\n`;
 

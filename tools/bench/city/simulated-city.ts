@@ -1,7 +1,7 @@
 /**
- * A city of many districts that tell their centre as much as real ones would, without nodes: only
- * what the gateways write. Everything follows from the numbers of districts and events, so each city
- * is the same.
+ * Load generator for the control centre. It publishes the messages of many district gateways at
+ * realistic rates, without running any nodes. The content depends only on district numbers and
+ * event counters, so the load is reproducible.
  */
 import type { NatsConnection } from '@nats-io/transport-node';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
@@ -12,12 +12,18 @@ import type {
   Summary,
 } from '../../../integrations/nats/messages.ts';
 
-/** In milliseconds, as gateways do. */
+/** Interval between district summaries, the same as in a real gateway. */
 const SUMMARY_MS = 10_000;
 const LOGS_MS = 60_000;
-/** Alarms, orders, calls and new plans of a district: more than a real one has on a bad day. */
+/**
+ * Interval between the events of a district (alarms, overrides, calls and plan changes). This rate
+ * exceeds the peak rate of a real district.
+ */
 const EVENT_MS = 30_000;
-/** Events of a controller's log in a minute: lamps, phases and detectors of a busy intersection. */
+/**
+ * Number of controller log events per minute: the lamp, phase and detector events of a busy
+ * intersection.
+ */
 const ROWS = 100;
 const BLOCK_M = 150;
 const KEPT_BYTES_MAX = 100_000_000;
@@ -33,7 +39,7 @@ export class SimulatedCity {
     );
   }
 
-  /** The districts begin one after another, within the time between two summaries. */
+  /** Starts the districts at staggered times within one summary interval. */
   start(): void {
     const { length } = this.#districts;
     for (const [k, district] of this.#districts.entries()) district.start(k / length);
@@ -67,7 +73,10 @@ class SimulatedDistrict {
     });
   }
 
-  /** `share`: which part of each pause passes before the first message. */
+  /**
+   * Starts publishing. The first message of each kind is delayed by `offsetFraction` of its
+   * interval.
+   */
   start(share: number): void {
     const every = (ms: number, act: () => void) => {
       const begin = () => {

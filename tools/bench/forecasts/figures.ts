@@ -1,6 +1,6 @@
 /**
- * `node dist/tools/bench/forecasts/figures.js [DISTRICT…]`: how well nodes forecast their signals under
- * each kind of control. Without a district it takes the shipped ones.
+ * `node dist/tools/bench/forecasts/figures.js [DISTRICT…]`: measures the accuracy of signal
+ * forecasts in each control mode. Uses the bundled district by default.
  */
 import Table from 'cli-table3';
 import { Command, InvalidArgumentError, Option } from 'commander';
@@ -10,25 +10,25 @@ import { readDistrict, shippedDistrict } from '../../../runtime/files/district-f
 import { spreadOf } from '../statistics.ts';
 import { isWithin, type JudgedForecast, judgeCity } from './judged-city.ts';
 
-/** `likelyMs` is right if the change comes within this time of it. In milliseconds. */
+/** A forecast counts as accurate if the lamp change occurs within this tolerance of `likelyMs`. */
 const RIGHT_MS = 2000;
-/** Forecasts are listed by how far ahead the likely change is. In seconds. */
+/** Upper limits of the forecast horizon buckets that `--ahead` prints. */
 const AHEAD_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
 
 const whole = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a whole number above zero.');
+  throw new InvalidArgumentError('It must be a positive integer.');
 };
 
 const program = new Command('figures')
   .argument('[districts...]', 'district files', [shippedDistrict])
-  .option('--seeds <n>', 'runs of each kind', whole, 2)
-  .option('--from <seed>', 'the first seed', whole, 1)
-  .option('--minutes <n>', 'length of a run', whole, 15)
-  .addOption(new Option('--control <kind>', 'only this kind of control').choices(CONTROLS))
-  .option('--calm', 'without preemptions and faults')
-  .option('--ahead', 'also by how far ahead the change is')
+  .option('--seeds <n>', 'number of runs for each control mode', whole, 2)
+  .option('--from <seed>', 'first seed', whole, 1)
+  .option('--minutes <n>', 'duration of each run', whole, 15)
+  .addOption(new Option('--control <kind>', 'measure only this control mode').choices(CONTROLS))
+  .option('--calm', 'run without preemptions and faults')
+  .option('--ahead', 'also break down the results by forecast horizon')
   .parse();
 const {
   seeds,
@@ -65,15 +65,15 @@ const table = new Table({
     'control',
     'change',
     'n',
-    'within, all',
-    'n, nothing new',
-    'within',
-    'latest known',
-    'width, s',
-    'likely known',
-    'right',
-    'said',
-    'ahead, s',
+    'in bounds, all',
+    'n, undisturbed',
+    'in bounds',
+    'has latest',
+    'width (s)',
+    'has likely',
+    'accurate',
+    'confidence',
+    'horizon (s)',
   ],
   style: { head: [], border: [], compact: true },
 });

@@ -1,10 +1,11 @@
 /**
- * Compares forecasts of signals with what the lamps then do, in a simulated city with the traffic of
+ * Compares signal forecasts with the actual lamp changes, in a simulated district with traffic from
  * the queue model.
  *
- * Bounds hold unless something new happens. So the run notes for each intersection when something
- * did: a command, a fault, another plan, another kind of control. A forecast before that and a change
- * after it are marked, because nobody could know.
+ * Forecast bounds hold only until a disturbance: a command, a fault, or a change of plan or control
+ * mode. The run therefore records the disturbances at each intersection. A forecast is marked as
+ * disturbed if one occurred between the forecast and the lamp change, because the node could not
+ * have predicted it.
  */
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -21,11 +22,14 @@ export interface JudgedCity {
   readonly seed: number;
   readonly minutes: number;
   readonly isSensing: boolean;
-  /** Whether there are preemptions, transit vehicles, and nodes that fail. */
+  /** True to inject preemptions, transit priority requests and node failures. */
   readonly isTroubled: boolean;
 }
 
-/** A forecast with the change that came. Times are milliseconds after the forecast. */
+/**
+ * A forecast and the actual lamp change. Expected and actual times are in milliseconds after the
+ * forecast.
+ */
 export interface JudgedForecast {
   readonly intersection: string;
   readonly group: string;
@@ -33,21 +37,27 @@ export interface JudgedForecast {
   readonly atMs: number;
   readonly expected: ExpectedChange;
   readonly cameMs: number;
-  /** Whether something new happened before the change. */
+  /** True if a disturbance occurred between the forecast and the lamp change. */
   readonly isOvertaken: boolean;
 }
 
-/** When traffic begins, and when forecasts are judged: not while the city is founded. */
+/** Start times of the traffic and of forecast recording, which excludes the cluster bootstrap. */
 const TRAFFIC_MS = 5_000;
 const JUDGED_MS = 60_000;
 const STEP_MS = 1_000;
-/** Forecasts are made at so many steps, and a moment after the sensors have reported. */
+/**
+ * Number of steps between recorded forecasts. Forecasts are read shortly after the sensor readings
+ * of a step.
+ */
 const EVERY = 3;
 const MOMENT_MS = 137;
-/** How long a command takes until its intersection knows it, and news until it is noted here. */
+/**
+ * Margin for the time that a command takes to reach its intersection, and for the delay until this
+ * run detects a disturbance.
+ */
 const COMMAND_MS = 1_200;
 
-/** Whether the change came within the bounds. */
+/** True if the lamp change occurred within the forecast's bounds. */
 export const isWithin = ({ expected, cameMs }: JudgedForecast): boolean =>
   expected.earliestMs <= cameMs && cameMs <= (expected.latestMs ?? Number.POSITIVE_INFINITY);
 
@@ -57,16 +67,16 @@ export const judgeCity = async (options: JudgedCity): Promise<JudgedForecast[]> 
   return run.judged();
 };
 
-type Said = Omit<JudgedForecast, 'cameMs' | 'isOvertaken'>;
+type Said = Pick<JudgedForecast, 'intersection' | 'group' | 'change' | 'atMs' | 'expected'>;
 
 class JudgedRun {
   readonly #options: JudgedCity;
   readonly #city: City;
   readonly #life: DistrictTraffic;
   readonly #lamps = new Map<string, Lamps>();
-  /** Changes of each signal group, by intersection and group. */
+  /** Starts and ends of green, by intersection and signal group. */
   readonly #changes = new Map<string, { atMs: number; isOn: boolean }[]>();
-  /** When something new happened at each intersection, and what was known there before. */
+  /** Times of the disturbances at each intersection. */
   readonly #news = new Map<string, number[]>();
   readonly #known = new Map<string, string>();
   readonly #said: Said[] = [];
@@ -148,7 +158,10 @@ class JudgedRun {
     }
   }
 
-  /** What nobody commanded here: plans, kinds of control, and lamps that follow nothing. */
+  /**
+   * Detects disturbances that this run did not cause directly: changes of plan or control mode, and
+   * lamps that no longer follow the controller.
+   */
   #noteNews(): void {
     for (const intersection of this.#city.district.intersections) {
       const known = nodesOf(intersection).map((node) => {
@@ -176,7 +189,10 @@ class JudgedRun {
     this.#news.set(intersection, [...news, this.#city.now()]);
   }
 
-  /** A preemption every 45 s, a transit vehicle every 70, and a node that fails every 100. */
+  /**
+   * Injects a preemption every 45 s, a transit priority request every 70 s and a node failure every
+   * 100 s.
+   */
   #makeTrouble(step: number): void {
     const draw = random(this.#options.seed, `trouble ${step}`);
     const city = this.#city;

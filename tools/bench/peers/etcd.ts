@@ -1,4 +1,4 @@
-/** Clusters of etcd, with its default settings. */
+/** Runs etcd clusters with default settings, for comparison in benchmarks. */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
@@ -13,10 +13,13 @@ import { MeasuredProcess } from '../processes/measured-process.ts';
 import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
 import { goProgram } from './go-program.ts';
 
-/** How often a write is tried while nobody leads. In milliseconds. */
+/** Interval between attempts while the cluster has no leader. */
 const TRY_MS = 10;
 
-/** The bytes that a member has sent to others, in the text of `/metrics`. */
+/**
+ * Parses the total number of bytes that a member has sent to its peers from the output of
+ * `/metrics`.
+ */
 export const bytesSentIn = (metrics: string): number =>
   [...metrics.matchAll(/^etcd_network_peer_sent_bytes_total\{.*\} (\S+)$/gm)].reduce(
     (sum, [, bytes]) => sum + Number(bytes),
@@ -60,13 +63,15 @@ const membersIn = async (folder: string, count: number): Promise<Member[]> => {
 
 const PUT = { method: 'POST', body: JSON.stringify({ key: btoa('plan'), value: btoa('x') }) };
 
-/** Resolves when a write is committed that began after this call. */
+/** Resolves when a write that was issued after this call is committed. */
 const firstCommit = async ({ url }: Member): Promise<void> => {
   const untilMs = performance.now() + COMMIT_MS_MAX;
   let isCommitted = false;
   while (!isCommitted) {
-    if (performance.now() > untilMs) throw new Error('etcd commits nothing');
-    // Without a leader a write may wait for long, or get lost. The next one need not wait for it.
+    if (performance.now() > untilMs)
+      throw new Error('timed out waiting for etcd to commit a write');
+    // Without a leader, a write may block for a long time or be lost, so the next attempt does not
+    // wait for the response.
     fetch(`${url}/v3/kv/put`, PUT).then(
       ({ ok }) => {
         isCommitted ||= ok;
@@ -86,7 +91,7 @@ export class EtcdCluster implements MeasuredCluster, RestingCluster {
     this.#members = members;
   }
 
-  /** Resolves when the first write is committed. */
+  /** Starts a cluster and resolves when the first write is committed. */
   static async start(count: number, isDurable: boolean): Promise<EtcdCluster> {
     const folder = newFolder(isDurable);
     const members = await membersIn(folder, count);
@@ -127,7 +132,8 @@ export class EtcdCluster implements MeasuredCluster, RestingCluster {
     const backups = this.#members.filter((member) => member !== leader);
     const sent = () => Promise.all(backups.map(async (one) => bytesSentIn(await metricsOf(one))));
     const cpu = () => backups.map(({ process }) => process.cpuMs);
-    // To ask for the bytes takes processor time, so that is read within.
+    // Fetching the metrics consumes CPU time, so the CPU readings are taken between the two
+    // fetches.
     const sentBefore = await sent();
     const cpuBefore = cpu();
     await wait(seconds * 1000);
@@ -159,12 +165,12 @@ export class EtcdCluster implements MeasuredCluster, RestingCluster {
 const metricsOf = async ({ url }: Member): Promise<string> =>
   (await fetch(`${url}/metrics`)).text();
 
-/** Starts one member alone, on disk. */
+/** Measures the start-up of a single etcd member with its store on disk. */
 export const startEtcd = async (): Promise<Start> => {
   const folder = newFolder(true);
   const startMs = performance.now();
   const [member] = await membersIn(folder, 1);
-  if (!member) throw new Error('no member was started');
+  if (!member) throw new Error('no etcd member was started');
   await firstCommit(member);
   const { cpuMs, residentMB } = member.process;
   const start = { ms: performance.now() - startMs, cpuMs, residentMB };

@@ -1,23 +1,23 @@
-/** Compiles the small Go programs of this folder. Their libraries are Debian's packages. */
+/** Compiles the Go helper programs in this directory against libraries from Debian packages. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { newFolder } from '../processes/scratch.ts';
 
-/** Where Debian's packages keep the sources of libraries. */
+/** Directory in which Debian packages install the sources of Go libraries. */
 export const GO_SOURCES = '/usr/share/gocode';
 
-/** From `dist/tools/bench/peers/`. */
+/** Directory of the Go helper programs, resolved relative to `dist/tools/bench/peers/`. */
 const HERE = fileURLToPath(new URL('../../../../tools/bench/peers/', import.meta.url));
 
-/** All programs share what Go keeps of their libraries. */
+/** Build directory. All programs share it, so that they share Go's build cache. */
 let folder: string | undefined;
 
 const compile = async (name: string): Promise<string> => {
   folder ??= newFolder(true);
   const program = join(folder, name);
-  // With modules off, Go reads installed sources alone and downloads nothing.
+  // With modules disabled, Go uses only installed sources and downloads nothing.
   const settings = { GO111MODULE: 'off', GOPATH: GO_SOURCES, GOCACHE: join(folder, 'cache') };
   const env = { PATH: process.env['PATH'], ...settings };
   const sources = [join(HERE, `${name}.go`), join(HERE, 'load.go')];
@@ -27,7 +27,7 @@ const compile = async (name: string): Promise<string> => {
 
 const compiled = new Map<string, Promise<string>>();
 
-/** The path of a program, which is compiled once in a run. */
+/** Compiles a program on first use and returns the path of the executable. */
 export const goProgram = (name: 'raft-node' | 'etcd-client'): Promise<string> => {
   const known = compiled.get(name) ?? compile(name);
   compiled.set(name, known);

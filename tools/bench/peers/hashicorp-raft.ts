@@ -1,4 +1,7 @@
-/** Clusters of hashicorp/raft, the library, with its default settings. */
+/**
+ * Runs clusters based on the hashicorp/raft library with default settings, for comparison in
+ * benchmarks.
+ */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
@@ -11,7 +14,7 @@ import { MeasuredProcess } from '../processes/measured-process.ts';
 import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
 import { goProgram } from './go-program.ts';
 
-/** How long a node that was started again may take to follow its leader. */
+/** Time allowed for a restarted node to rejoin the cluster as a follower. */
 const REJOIN_MS = 1500;
 
 type Report = { readonly kind: 'committed' } | ({ readonly kind: 'loaded' } & Load);
@@ -41,7 +44,7 @@ class RaftNode {
 export class HashicorpRaftCluster implements MeasuredCluster {
   readonly #folder: string;
   readonly #nodes: readonly RaftNode[];
-  /** The last node that reported a first commit of its own. */
+  /** The node that most recently reported its first commit as leader. */
   #leader: RaftNode | undefined;
   #committed = () => {};
   #loaded = (_: Load) => {};
@@ -63,7 +66,7 @@ export class HashicorpRaftCluster implements MeasuredCluster {
     });
   }
 
-  /** Resolves when the first command is committed. */
+  /** Starts a cluster and resolves when the first command is committed. */
   static async start(count: number, isDurable: boolean): Promise<HashicorpRaftCluster> {
     const program = await goProgram('raft-node');
     const ports = await freePorts(count);
@@ -103,7 +106,7 @@ export class HashicorpRaftCluster implements MeasuredCluster {
 
   #nextCommit(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const failed = new Error('hashicorp/raft commits nothing');
+      const failed = new Error('timed out waiting for hashicorp/raft to commit a command');
       const limit = setTimeout(() => reject(failed), COMMIT_MS_MAX);
       this.#committed = () => {
         clearTimeout(limit);
@@ -112,13 +115,13 @@ export class HashicorpRaftCluster implements MeasuredCluster {
     });
   }
 
-  /** The first node, to be measured alone. */
+  /** The process of the first node, for single-node measurements. */
   get process(): MeasuredProcess | undefined {
     return this.#nodes[0]?.process;
   }
 }
 
-/** Starts one node alone, on disk. */
+/** Measures the start-up of a single hashicorp/raft node with its store on disk. */
 export const startRaftNode = async (): Promise<Start> => {
   await goProgram('raft-node');
   const startMs = performance.now();

@@ -1,9 +1,15 @@
-/** Which other systems are installed here, and how to install those that are not. */
+/**
+ * Detects which of the systems used for comparison are installed, and provides installation
+ * instructions for the others.
+ */
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { GO_SOURCES } from './go-program.ts';
 
-/** The programs and Go libraries that each needs, and Debian's packages that contain them. */
+/**
+ * The programs and Go libraries that each system requires, and the Debian packages that provide
+ * them.
+ */
 const PEERS = {
   etcd: {
     programs: ['etcd', 'go'],
@@ -29,7 +35,10 @@ const canRead = (path: string, mode: number): boolean => {
   }
 };
 
-/** Looks for programs in the folders of `path`, which is written as in the environment. */
+/**
+ * True if all programs and libraries of a system are installed. `path` has the format of the `PATH`
+ * environment variable.
+ */
 export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): boolean => {
   const { programs, libraries } = PEERS[name];
   const folders = path.split(delimiter).filter(Boolean);
@@ -39,6 +48,6 @@ export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): b
   return programs.every(hasProgram) && libraries.every(hasLibrary);
 };
 
-/** What the table says of a system that is not installed. */
+/** Returns the note that is added to the results for a system that is not installed. */
 export const missingText = (name: PeerName): string =>
   `${name} is not installed: apt-get install --no-install-recommends ${PEERS[name].packages}`;

@@ -1,5 +1,5 @@
-// Puts a system under load as bench-node.ts does with Greenwave: it obeys orders that come by
-// standard input, and prints what it measures as JSON lines.
+// Load generator for the comparison systems, equivalent to the one in bench-node.ts. It reads load
+// requests from standard input and prints the results as JSON lines.
 package main
 
 import (
@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// A command of Greenwave, a plan of three intersections, has about this size.
+// Approximate size of a Greenwave command that contains a plan for three intersections.
 const commandBytes = 256
 
-type loaded struct {
+type loadResult struct {
 	Kind        string    `json:"kind"`
 	Seconds     float64   `json:"seconds"`
 	LatenciesMs []float64 `json:"latenciesMs"`
@@ -27,48 +27,48 @@ func check(err error) {
 	}
 }
 
-var printing sync.Mutex
+var outputMutex sync.Mutex
 
-func tell(report interface{}) {
-	printing.Lock()
-	defer printing.Unlock()
+func printReport(report interface{}) {
+	outputMutex.Lock()
+	defer outputMutex.Unlock()
 	check(json.NewEncoder(os.Stdout).Encode(report))
 }
 
-func milliseconds(since time.Time) float64 { return float64(time.Since(since)) / 1e6 }
+func elapsedMs(since time.Time) float64 { return float64(time.Since(since)) / 1e6 }
 
-// Keeps `inFlight` commands under way until `count` are committed.
-func load(commit func() error, count, inFlight int) loaded {
+// Keeps `inFlight` commands outstanding until `count` commands are committed.
+func load(commit func() error, count, inFlight int) loadResult {
 	latencies := make([]float64, count)
-	places := make(chan int, count)
-	for place := range latencies {
-		places <- place
+	indexes := make(chan int, count)
+	for index := range latencies {
+		indexes <- index
 	}
-	close(places)
+	close(indexes)
 	var clients sync.WaitGroup
-	begun := time.Now()
+	startTime := time.Now()
 	for client := 0; client < inFlight; client++ {
 		clients.Add(1)
 		go func() {
 			defer clients.Done()
-			for place := range places {
-				asked := time.Now()
+			for index := range indexes {
+				proposedAt := time.Now()
 				check(commit())
-				latencies[place] = milliseconds(asked)
+				latencies[index] = elapsedMs(proposedAt)
 			}
 		}()
 	}
 	clients.Wait()
-	return loaded{"loaded", milliseconds(begun) / 1000, latencies}
+	return loadResult{"loaded", elapsedMs(startTime) / 1000, latencies}
 }
 
-// Obeys orders of two numbers, `count` and `inFlight`, until the benchmark is gone.
-func obey(commit func() error) {
-	orders := bufio.NewScanner(os.Stdin)
-	for orders.Scan() {
+// Runs one load for each input line of the form `count inFlight`, until standard input is closed.
+func serveLoadRequests(commit func() error) {
+	requests := bufio.NewScanner(os.Stdin)
+	for requests.Scan() {
 		var count, inFlight int
-		_, err := fmt.Sscan(orders.Text(), &count, &inFlight)
+		_, err := fmt.Sscan(requests.Text(), &count, &inFlight)
 		check(err)
-		tell(load(commit, count, inFlight))
+		printReport(load(commit, count, inFlight))
 	}
 }

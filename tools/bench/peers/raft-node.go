@@ -1,4 +1,4 @@
-// One node of a cluster of hashicorp/raft, for `npm run bench`: the library has no program of its own.
+// A hashicorp/raft node for `npm run bench`. The library does not include an executable.
 package main
 
 import (
@@ -18,11 +18,11 @@ const applyTimeout = 10 * time.Second
 type options struct {
 	Address   string   `json:"address"`
 	Addresses []string `json:"addresses"`
-	// The folder of the store. Without it, log and vote are kept in memory.
+	// Directory of the store. If empty, the log and the vote are stored in memory.
 	Data string `json:"data"`
 }
 
-// A state machine that keeps nothing: only agreement is measured.
+// A no-op state machine, because only consensus is measured.
 type machine struct{}
 
 func (machine) Apply(*raft.Log) interface{}          { return nil }
@@ -31,20 +31,20 @@ func (machine) Restore(file io.ReadCloser) error     { return file.Close() }
 func (machine) Persist(sink raft.SnapshotSink) error { return sink.Close() }
 func (machine) Release()                             {}
 
-func start(chosen options) *raft.Raft {
+func start(opts options) *raft.Raft {
 	config := raft.DefaultConfig()
-	config.LocalID = raft.ServerID(chosen.Address)
+	config.LocalID = raft.ServerID(opts.Address)
 	config.Logger = hclog.NewNullLogger()
-	transport, err := raft.NewTCPTransport(chosen.Address, nil, 3, applyTimeout, io.Discard)
+	transport, err := raft.NewTCPTransport(opts.Address, nil, 3, applyTimeout, io.Discard)
 	check(err)
 	memory := raft.NewInmemStore()
 	var logs raft.LogStore = memory
 	var votes raft.StableStore = memory
-	if chosen.Data != "" {
-		check(os.MkdirAll(chosen.Data, 0o700))
-		store, err := raftboltdb.NewBoltStore(filepath.Join(chosen.Data, "raft.db"))
+	if opts.Data != "" {
+		check(os.MkdirAll(opts.Data, 0o700))
+		store, err := raftboltdb.NewBoltStore(filepath.Join(opts.Data, "raft.db"))
 		check(err)
-		// Programs that use the library read recent entries from this cache, too.
+		// Caches recent log entries, as applications of the library usually do.
 		logs, err = raft.NewLogCache(512, store)
 		check(err)
 		votes = store
@@ -54,12 +54,12 @@ func start(chosen options) *raft.Raft {
 	check(err)
 	if !hasState {
 		var servers []raft.Server
-		for _, address := range chosen.Addresses {
+		for _, address := range opts.Addresses {
 			server := raft.Server{ID: raft.ServerID(address), Address: raft.ServerAddress(address)}
 			servers = append(servers, server)
 		}
-		founders := raft.Configuration{Servers: servers}
-		check(raft.BootstrapCluster(config, logs, votes, snapshots, transport, founders))
+		initialCluster := raft.Configuration{Servers: servers}
+		check(raft.BootstrapCluster(config, logs, votes, snapshots, transport, initialCluster))
 	}
 	node, err := raft.NewRaft(config, machine{}, logs, votes, snapshots, transport)
 	check(err)
@@ -67,18 +67,18 @@ func start(chosen options) *raft.Raft {
 }
 
 func main() {
-	var chosen options
-	check(json.Unmarshal([]byte(os.Args[1]), &chosen))
-	node := start(chosen)
+	var opts options
+	check(json.Unmarshal([]byte(os.Args[1]), &opts))
+	node := start(opts)
 	command := make([]byte, commandBytes)
 	commit := func() error { return node.Apply(command, applyTimeout).Error() }
 	go func() {
 		for isLeader := range node.LeaderCh() {
-			// A node that is no leader any more commits nothing, and need not say so.
+			// The commit fails if the node has already lost leadership, which needs no report.
 			if isLeader && commit() == nil {
-				tell(map[string]string{"kind": "committed"})
+				printReport(map[string]string{"kind": "committed"})
 			}
 		}
 	}()
-	obey(commit)
+	serveLoadRequests(commit)
 }

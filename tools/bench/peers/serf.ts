@@ -1,16 +1,23 @@
-/** Clusters of Serf, which watches members as a node of ours does, and agrees on nothing. */
+/**
+ * Runs Serf clusters for comparison in benchmarks. Serf provides membership and failure detection
+ * like a Greenwave node, but no consensus.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Rest, RestingCluster } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
 import { freePorts } from '../processes/scratch.ts';
 
-/** Serf sums up what it measures in intervals of this length, and tells those of a minute. */
+/**
+ * Length of the intervals in which Serf aggregates its metrics. Serf retains the intervals of the
+ * last minute.
+ */
 const INTERVAL_S = 10;
-/** Within this time an agent has told all of them. */
+/** Time allowed for an agent to print its metrics. */
 const TELLING_MS = 1000;
 
 /**
- * The bytes that an agent has sent in the intervals from `sinceMs` on, in what it prints at SIGUSR1.
+ * Sums the bytes that an agent sent in the intervals starting at or after `sinceMs`. `lines` is the
+ * metrics dump that the agent prints on SIGUSR1.
  */
 export const bytesSentSince = (sinceMs: number, lines: readonly string[]): number => {
   const sent = /^\[(\S+ \S+) .*\]\[C\] '\S+\.memberlist\.(?:udp|tcp)\.sent': .*\bSum: ([\d.]+)/;
@@ -47,7 +54,7 @@ export class SerfCluster implements RestingCluster {
     return new SerfCluster(agents);
   }
 
-  /** It takes up to an interval longer, and measures whole intervals. */
+  /** Measures whole metrics intervals only, so it first waits for the next interval to start. */
   async rest(seconds: number): Promise<Rest[]> {
     const intervalMs = INTERVAL_S * 1000;
     await wait(intervalMs - (Date.now() % intervalMs));

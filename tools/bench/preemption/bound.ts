@@ -12,7 +12,10 @@ import { LATE_MS } from '../../../machines/signal-control/splits.ts';
 import { AT_ONCE_MS } from '../../../machines/signal-control/stage-choice.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 
-/** The bound counts from the moment at which the intersection's node receives the call. */
+/**
+ * Returns the upper bound, measured from the time at which the intersection's node receives the
+ * call.
+ */
 export const preemptionBoundMs = ({ groups }: Pick<Intersection, 'groups'>): number => {
   const longestMs = (seconds: (group: Group) => number) => 1000 * Math.max(...groups.map(seconds));
   const changeMs =

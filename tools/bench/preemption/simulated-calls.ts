@@ -9,20 +9,23 @@ import { preemptionBoundMs } from './bound.ts';
 
 /** Time for the cluster to bootstrap and for all signals to leave their start-up red. */
 const START_UP_MS = 30_000;
-/** The pause before a call is uniform up to this limit, one cycle of the shipped district's plan. */
+/**
+ * Upper limit of the uniformly distributed pause before a call. It equals one cycle of the bundled
+ * district's plan.
+ */
 const PAUSE_MS_MAX = 70_000;
-/** A call lasts this much longer than the bound, so that a late green is measured too. */
+/** Time by which a call outlasts the bound, so that a late green is also measured. */
 const OVERRUN_MS = 5000;
 
 export interface PreemptionSample {
   readonly intersection: string;
   readonly group: string;
   readonly boundMs: number;
-  /** From the command until the intersection's node has received the committed call. */
+  /** Time from the command until the intersection's node has received the committed call. */
   readonly latencyMs: number;
   /**
-   * From the command to the start of the green that is then held. It is 0 if the group stayed green
-   * throughout, and infinite if the group was not green at the end of the call.
+   * Time from the command to the start of the green that is then held. It is 0 if the signal group
+   * stayed green throughout, and infinite if it was not green at the end of the call.
    */
   readonly responseMs: number;
 }
@@ -37,9 +40,12 @@ export const simulatePreemptions = async (
   district: District,
   seed: number,
 ): Promise<PreemptionSample[]> => {
-  /** By call id, which is `intersection/group`. A group that is not green has no entry. */
+  /**
+   * Start time of the current green, by call id (`intersection/group`). Signal groups that are not
+   * green have no entry.
+   */
   const greenSinceMs = new Map<string, number>();
-  /** By `node/call id`. */
+  /** Time at which each node committed each call, keyed by `node/call id`. */
   const committedMs = new Map<string, number>();
   const simulation = createCity({
     seed,
@@ -95,6 +101,6 @@ export const simulatePreemptions = async (
   return samples;
 };
 
-/** Whether the green came later than the bound plus the command latency, or not at all. */
+/** True if the green started later than the bound plus the command latency, or never started. */
 export const exceedsBound = ({ responseMs, latencyMs, boundMs }: PreemptionSample): boolean =>
   !Number.isFinite(responseMs + latencyMs) || responseMs > latencyMs + boundMs;

@@ -1,4 +1,4 @@
-/** The smallest district in which a benchmark's nodes have something to agree on. */
+/** Generates a minimal district for which the benchmark nodes can commit a plan. */
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
 const group = (id: string) => ({
@@ -10,7 +10,7 @@ const group = (id: string) => ({
   redClearanceS: 1,
 });
 
-/** Each of `count` nodes has an intersection. They find each other through this port. */
+/** Creates a district of `count` nodes with one intersection each. `port` is the discovery port. */
 export const benchDistrict = (count: number, port: number): DistrictFile => ({
   name: 'bench',
   expect: count,

@@ -1,6 +1,9 @@
 /**
- * Measures how much faster than real time cities are simulated, in a process of their own. It counts
- * processor time, so that a busy machine changes little.
+ * Measures simulation speed relative to real time, in a separate process. It uses CPU time, so that
+ * host load has little effect on the result.
+ *
+ * `--compare` loads the baseline revision's library, so this file may use only exports that earlier
+ * revisions also have.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,9 +12,12 @@ import { CITY_FLAGS } from '../../../cli/commands/simulate.ts';
 
 type Library = typeof import('../../../index.ts');
 
-/** Until then, a hundred nodes have founded their city, and nothing is left to agree on. */
+/**
+ * Virtual time by which 100 nodes have bootstrapped their cluster and committed all pending
+ * commands.
+ */
 const FOUNDED_MS = 20_000;
-/** The length of a run, in virtual time. */
+/** Duration of each idle run, in virtual time. */
 const REST_MS = 10_000;
 const FAULTS_MS = 120_000;
 const RUNS = 5;
@@ -35,7 +41,7 @@ const cpuSeconds = () => {
   return (user + system) / 1e6;
 };
 
-/** A hundred nodes to whom nothing happens. */
+/** Measures the simulation speed of 100 idle nodes. */
 const atRest = async ({ createCity, town }: Library): Promise<number[]> => {
   const city = createCity({ seed: 1, district: town(100) });
   city.start();
@@ -49,10 +55,12 @@ const atRest = async ({ createCity, town }: Library): Promise<number[]> => {
   return speeds;
 };
 
-/** Nine nodes with as many faults as `greenwave simulate` knows. */
+/**
+ * Measures the simulation speed of nine nodes at the highest fault level of `greenwave simulate`.
+ */
 const withFaults = async ({ simulate }: Library): Promise<number[]> => {
   const speeds: number[] = [];
-  // The first run only warms up the compiler.
+  // The first run warms up the JIT compiler and is not recorded.
   for (let seed = 0; seed <= RUNS; seed += 1) {
     const start = cpuSeconds();
     const options = { seed, nodes: 9, durationMs: FAULTS_MS, faults: 'heavy' } as const;

@@ -1,4 +1,6 @@
-/** Measures how long `greenwave up` takes until all lamps are lit and a node leads. */
+/**
+ * Measures the time from starting `greenwave up` until all lamps are lit and a leader is elected.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +13,10 @@ import { freePorts, newFolder, removeFolder } from './scratch.ts';
 
 const LIMIT_S = 30;
 
-/** Starts the shipped district of six on ports of its own. Red counts as lit. In milliseconds. */
+/**
+ * Starts the bundled six-node district on a free port and returns the start-up time in
+ * milliseconds. A red lamp counts as lit.
+ */
 export const startDistrict = async (cli: string): Promise<number> => {
   const folder = newFolder(true);
   const file = join(folder, 'district.json');
@@ -34,6 +39,7 @@ export const startDistrict = async (cli: string): Promise<number> => {
   });
   await once(up, 'close');
   removeFolder(folder);
-  if (tookMs === undefined) throw new Error(`greenwave up had no leader within ${LIMIT_S} s`);
+  if (tookMs === undefined)
+    throw new Error(`greenwave up did not light all lamps and elect a leader within ${LIMIT_S} s`);
   return tookMs;
 };

@@ -1,6 +1,6 @@
-/** What the benchmark asks of a cluster, ours or that of another system. */
+/** Interfaces that the benchmark uses to measure a cluster of Greenwave or of another system. */
 
-/** A cluster that commits nothing for so long has failed. */
+/** Maximum time to wait for a commit before the benchmark fails. */
 export const COMMIT_MS_MAX = 60_000;
 
 export interface Load {
@@ -8,35 +8,35 @@ export interface Load {
   readonly latenciesMs: readonly number[];
 }
 
-/** What a node takes while nothing happens. */
+/** Resource usage of an idle node. */
 export interface Rest {
-  /** Sent in messages, without the headers of the network. */
+  /** Message bytes sent per second, excluding network headers. */
   readonly bytesPerS: number;
   readonly cpuMsPerS: number;
 }
 
-/** A cluster whose agreement is measured. */
+/** A cluster whose consensus performance is measured. */
 export interface MeasuredCluster {
-  /** Keeps `inFlight` commands under way at the leader until `count` are committed. */
+  /** Keeps `inFlight` commands outstanding at the leader until `count` commands are committed. */
   load(count: number, inFlight: number): Promise<Load>;
-  /** The processor time of all nodes since their start. */
+  /** Returns the total CPU time of all nodes since they started. */
   cpuMicros(): Promise<number>;
   /**
-   * Kills the leader's process, and returns the time until the next commit, in ms. The process is
-   * started again.
+   * Kills the leader's process and returns the time until the next commit, in milliseconds. The
+   * killed process is then restarted.
    */
   replaceLeader(): Promise<number>;
   close(): Promise<void>;
 }
 
-/** A cluster that is measured while nothing happens. */
+/** A cluster whose idle resource usage is measured. */
 export interface RestingCluster {
-  /** Of each node but the leader, if there is one. */
+  /** Measures the idle resource usage of each node except the leader, if there is one. */
   rest(seconds: number): Promise<Rest[]>;
   close(): Promise<void>;
 }
 
-/** What one node took from the start of its process to its first commit. */
+/** Time and resources that a node used from process start to its first commit. */
 export interface Start {
   readonly ms: number;
   readonly cpuMs: number;

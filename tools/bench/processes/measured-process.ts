@@ -1,22 +1,22 @@
-/** A process of any program, measured from outside by what Linux knows of it. */
+/** Runs any program as a child process and reads its CPU time and memory from Linux's `/proc`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
-/** Linux counts processor time in hundredths of a second for every program that asks. */
+/** Linux reports CPU time to user space in ticks of 10 ms (`USER_HZ`). */
 const TICK_MS = 10;
-/** How many lines are shown of a process that ended by itself. */
+/** Number of trailing output lines that are shown when a process exits unexpectedly. */
 const LAST_LINES_MAX = 5;
 
-/** The processor time in `/proc/PID/stat`: of the program and of the kernel for it. In ms. */
+/** Parses the sum of user and system CPU time, in milliseconds, from `/proc/PID/stat`. */
 export const cpuMsIn = (stat: string): number => {
-  // The name of the program stands in brackets and may contain anything.
+  // The program name is enclosed in parentheses and may contain any character.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 };
 
-/** The resident memory in `/proc/PID/status`. In MB. */
+/** Parses the resident memory, in MB, from `/proc/PID/status`. */
 export const residentMBIn = (status: string): number =>
   (Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024) / 1e6;
 
@@ -30,12 +30,13 @@ export class MeasuredProcess {
   #isEnding = false;
 
   /**
-   * `heard` gets every line that the process prints. Its environment is empty but for the path,
-   * because settings and proxies of this machine's user would change what is measured.
+   * `onLine` is called for every line of output. The environment contains only `PATH` and `TZ`,
+   * because the user's settings and proxies would affect the measurement.
    */
   constructor(program: string, args: readonly string[], heard: (line: string) => void = () => {}) {
     const env = { PATH: process.env['PATH'], TZ: 'UTC' };
-    // In a group of its own, because Ctrl-C is for this process, which then ends all others.
+    // The child gets its own process group, so that Ctrl-C reaches only the benchmark, which then
+    // kills its children.
     const child = spawn(program, args, { env, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
     this.#child = child;
     running.add(child);
@@ -49,12 +50,12 @@ export class MeasuredProcess {
     }
     child.on('close', () => {
       running.delete(child);
-      // Nobody waits for the end of a server, so this must end the benchmark.
-      if (!this.#isEnding) throw new Error([`${program} has ended:`, ...last].join('\n'));
+      // No caller waits for a server to exit, so an unexpected exit has to abort the benchmark.
+      if (!this.#isEnding) throw new Error([`${program} exited unexpectedly:`, ...last].join('\n'));
     });
   }
 
-  /** Since its start. Only Linux knows this and the next. */
+  /** CPU time since the process started. `cpuMs` and `residentMB` are available only on Linux. */
   get cpuMs(): number {
     return cpuMsIn(this.#told('stat'));
   }
@@ -68,7 +69,7 @@ export class MeasuredProcess {
     return readFileSync(`/proc/${this.#child.pid}/${file}`, 'utf8');
   }
 
-  /** Writes a line to its standard input. */
+  /** Writes a line to the standard input of the process. */
   order(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
   }
@@ -77,7 +78,7 @@ export class MeasuredProcess {
     this.#child.kill(name);
   }
 
-  /** Ends it at once, and resolves when it is gone. */
+  /** Kills the process with SIGKILL and resolves when it has exited. */
   async kill(): Promise<void> {
     this.#isEnding = true;
     const closed = once(this.#child, 'close');

@@ -7,14 +7,17 @@ import type { Start } from './measured-cluster.ts';
 import { MeasuredProcess } from './measured-process.ts';
 import { freePorts, newFolder, removeFolder } from './scratch.ts';
 
-/** Runs `greenwave node` with a store on disk. `cli` is the path of a revision's command line. */
+/**
+ * Measures the start-up of `greenwave node` with a store on disk. `cli` is the path of a revision's
+ * CLI entry point.
+ */
 export const startNode = async (cli: string): Promise<Start> => {
   const folder = newFolder(true);
   const [port = 0, discovery = 0] = await freePorts(2);
   const file = join(folder, 'district.json');
   writeFileSync(file, JSON.stringify(benchDistrict(1, discovery)));
   const options = ['--data', join(folder, 'store'), '--port', `${port}`];
-  // Nobody is there to drive its lamps, and it agrees without them.
+  // No external lamp driver is running, and the node does not need one to commit.
   const args = [cli, 'node', file, 'n1', '--json', '--lamps', 'own', ...options];
   let committed = () => {};
   const hasCommitted = new Promise<void>((resolve) => {

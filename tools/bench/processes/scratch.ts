@@ -1,13 +1,13 @@
 /**
- * Folders and ports that a measurement uses for its processes. The folders are removed when this
- * process exits, however its measurement ended.
+ * Temporary directories and free ports for benchmark processes. The directories are removed when
+ * this process exits, even if the benchmark fails.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Linux keeps the files of this folder in memory. */
+/** Memory-backed file system (tmpfs) on Linux. */
 const MEMORY = '/dev/shm';
 
 const folders = new Set<string>();
@@ -15,7 +15,10 @@ process.on('exit', () => {
   for (const folder of folders) removeFolder(folder);
 });
 
-/** A new folder, on disk or in memory. Without a folder in memory both are on disk. */
+/**
+ * Creates a temporary directory on disk if `isDurable`, otherwise in memory. Falls back to disk if
+ * `/dev/shm` does not exist.
+ */
 export const newFolder = (isDurable: boolean): string => {
   const parent = isDurable || !existsSync(MEMORY) ? tmpdir() : MEMORY;
   const folder = mkdtempSync(join(parent, 'greenwave-bench-'));
@@ -24,7 +27,7 @@ export const newFolder = (isDurable: boolean): string => {
 };
 
 export const removeFolder = (folder: string): void => {
-  // A process that was killed just now may still be writing.
+  // Retries the removal, because a process that was just killed may still be writing.
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   folders.delete(folder);
 };
@@ -35,7 +38,7 @@ const portOf = (server: Server) =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as { port: number }).port));
   });
 
-/** Different TCP ports of 127.0.0.1 that nobody uses. */
+/** Returns `count` distinct unused TCP ports on 127.0.0.1. */
 export const freePorts = async (count: number): Promise<number[]> => {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(servers.map(portOf));

@@ -37,13 +37,13 @@ const PART_NAMES = Object.keys(PARTS);
 const parseCount = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a whole number above zero.');
+  throw new InvalidArgumentError('It must be a positive integer.');
 };
 
 const parseParts = (text: string): string[] => {
   const names = text.split(',');
   if (names.every((name) => PART_NAMES.includes(name))) return names;
-  throw new InvalidArgumentError(`Parts are ${PART_NAMES.join(', ')}.`);
+  throw new InvalidArgumentError(`Valid parts are ${PART_NAMES.join(', ')}.`);
 };
 
 const command = new Command('bench')
@@ -51,19 +51,19 @@ const command = new Command('bench')
   .option('--only <parts>', `comma-separated list of: ${PART_NAMES.join(', ')}`, parseParts)
   .option(
     '--compare <baseline>',
-    'also measure this Git revision, or directory of a built checkout',
+    'also measure this baseline: a Git revision or the directory of a built checkout',
   )
-  .option('--kills <n>', 'failovers for each system', parseCount, 11)
-  .option('--loads <n>', 'throughput and start-up samples for each system', parseCount, 5)
-  .option('--calls <n>', 'minimum samples of each command in the part lamps', parseCount, 20)
-  .option('--seeds <n>', 'simulations in the part preemption', parseCount, 20)
+  .option('--kills <n>', 'number of failovers for each system', parseCount, 11)
+  .option('--loads <n>', 'number of throughput and start-up samples for each system', parseCount, 5)
+  .option('--calls <n>', 'lamps: minimum number of samples for each command', parseCount, 20)
+  .option('--seeds <n>', 'preemption: number of simulations', parseCount, 20)
   .option('--no-peers', 'skip etcd, Serf and hashicorp/raft')
   .parse();
 const { only, compare, ...options } = command.opts<
   BenchOptions & { only?: string[]; compare?: string }
 >();
 if (only?.includes('guards') && compare === undefined) {
-  command.error('error: the part guards needs a baseline; add --compare');
+  command.error('error: the "guards" benchmark requires a baseline; add --compare');
 }
 
 // A normal exit runs the handlers that stop child processes and remove temporary directories.

@@ -1,9 +1,9 @@
-/** The parts `centre` and `borders`, which measure a city of several districts. */
+/** The `centre` and `borders` benchmarks, which measure a city of several districts. */
 import { centreCost } from '../city/centre-cost.ts';
 import { borderDelays } from '../city/joined-districts.ts';
 import { type BenchRun, log } from './run.ts';
 
-/** Each sample covers ten seconds. */
+/** Number of ten-second samples of the control centre. */
 const CENTRE_SAMPLES = 6;
 const BORDER_SEEDS = 6;
 

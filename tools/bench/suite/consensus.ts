@@ -1,4 +1,4 @@
-/** The parts `commits` and `failover`, which measure clusters of three voters. */
+/** The `commits` and `failover` benchmarks, which measure clusters of three voters. */
 import { Cluster } from '../cluster.ts';
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { EtcdCluster } from '../peers/etcd.ts';
@@ -17,7 +17,10 @@ interface NamedCluster {
   readonly cluster: MeasuredCluster;
 }
 
-/** Starts a cluster of each revision and installed peer, calls `measure`, and stops them. */
+/**
+ * Starts a cluster for each revision and each installed comparison system, calls `measure`, and
+ * stops the clusters.
+ */
 export const withVoters = async <Result>(
   run: BenchRun,
   storage: 'memory' | 'disk',

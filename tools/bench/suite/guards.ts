@@ -1,4 +1,7 @@
-/** The part `guards`: measures the guarded quantities of both revisions, and checks the limits. */
+/**
+ * The `guards` benchmark: measures the current and the baseline revision, and checks the regression
+ * limits.
+ */
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { checkGuard, GUARDS, type Guard } from '../guards.ts';
 import { measureFailover, measureThroughput, withVoters } from './consensus.ts';

@@ -1,4 +1,7 @@
-/** The part `idle`: the CPU time and network traffic of followers while nothing is committed. */
+/**
+ * The `idle` benchmark: measures the CPU time and network traffic of followers while nothing is
+ * committed.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from '../cluster.ts';
 import { mapSamples, type Samples } from '../figure-table.ts';
@@ -8,7 +11,7 @@ import type { Rest, RestingCluster } from '../processes/measured-cluster.ts';
 import { type BenchRun, log, selectPeers } from './run.ts';
 
 const SETTLE_MS = 5000;
-/** Long enough to include one full state sync of Serf. */
+/** Duration of the measurement, long enough to include one full state sync of Serf. */
 const IDLE_S = 30;
 
 /** Takes one sample per follower. All clusters run at the same time, under the same host load. */

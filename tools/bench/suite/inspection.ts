@@ -1,6 +1,6 @@
 /**
- * The part `inspect`: the CPU time that streaming to the inspector adds to each event. Two clusters
- * run at the same time, and only one of them streams.
+ * The `inspect` benchmark: measures the CPU time that streaming to the inspector adds to each
+ * event. Two clusters run at the same time, and only one of them streams.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { InspectorServer } from '../../../integrations/inspector/server.ts';

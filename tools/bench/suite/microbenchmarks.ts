@@ -1,4 +1,4 @@
-/** The parts `admission` and `steps`, which time single operations inside this process. */
+/** The `admission` and `steps` benchmarks, which time single operations inside this process. */
 import { admissionCosts } from '../admission-cost.ts';
 import { spreadOf, twoDigits } from '../statistics.ts';
 import { stepCosts } from '../step-cost.ts';

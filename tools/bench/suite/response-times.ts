@@ -1,4 +1,7 @@
-/** The parts `preemption` and `lamps`: the time from an operator's command to the lamp change. */
+/**
+ * The `preemption` and `lamps` benchmarks, which measure the time from an operator's command to the
+ * lamp change.
+ */
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { measureLampLatency } from '../lamp-latency.ts';
 import { KINDS, samplesOf } from '../lamp-samples.ts';
@@ -10,7 +13,10 @@ import {
 } from '../preemption/simulated-calls.ts';
 import { type BenchRun, log } from './run.ts';
 
-/** Simulates preemption calls on the shipped district, and compares them with the upper bound. */
+/**
+ * Simulates preemption calls in the bundled district, and compares the response times with the
+ * upper bound.
+ */
 export const benchPreemption = async ({ options, table }: BenchRun): Promise<void> => {
   const district = readDistrict(shippedDistrict);
   const samples: PreemptionSample[] = [];
@@ -40,7 +46,10 @@ export const benchPreemption = async ({ options, table }: BenchRun): Promise<voi
   if (late > 0) process.exitCode = 1;
 };
 
-/** Uses real processes and a district with short signal timings, including shared intersections. */
+/**
+ * Measures lamp latency with real processes, in a district with short signal timings and shared
+ * intersections.
+ */
 export const benchLamps = async ({ options, port, table }: BenchRun): Promise<void> => {
   const samples = await measureLampLatency({ port: port + 80, count: options.calls, note: log });
   for (const kind of KINDS) {

@@ -28,7 +28,9 @@ export interface BenchRun {
 /** Reports progress on standard error. */
 export const log = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** Returns the installed systems among `names`, and adds a note to the table for each other one. */
+/**
+ * Returns the installed systems among `names`, and adds a note to the table for each missing one.
+ */
 export const selectPeers = <Name extends PeerName>(run: BenchRun, ...names: Name[]): Name[] => {
   if (!run.options.peers) return [];
   for (const name of names) if (!isInstalled(name)) run.table.note(missingText(name));

@@ -1,4 +1,4 @@
-/** The part `simulation`: simulated seconds per second of CPU time. */
+/** The `simulation` benchmark: measures simulated seconds per second of CPU time. */
 import { citySpeeds } from '../processes/city-speed.ts';
 import { type BenchRun, log } from './run.ts';
 

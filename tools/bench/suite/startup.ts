@@ -1,4 +1,7 @@
-/** The part `startup`: the start-up time and memory of one node, and the time of `greenwave up`. */
+/**
+ * The `startup` benchmark: measures the start-up time and memory of one node, and the start-up time
+ * of `greenwave up`.
+ */
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { startEtcd } from '../peers/etcd.ts';
 import { startRaftNode } from '../peers/hashicorp-raft.ts';
@@ -18,7 +21,10 @@ export const measureNodeStart = (run: BenchRun): Promise<Samples<Start>> => {
   return sampleAlternately(systems, run.options.loads, ({ start }) => start());
 };
 
-/** Measures `greenwave up` until all lamps are lit and a leader is elected, in milliseconds. */
+/**
+ * Measures the time from starting `greenwave up` until all lamps are lit and a leader is elected,
+ * in milliseconds.
+ */
 export const measureDistrictStart = (run: BenchRun): Promise<Samples<number>> => {
   log('greenwave up …');
   return sampleAlternately(run.revisions, run.options.loads, ({ cli }) => startDistrict(cli));

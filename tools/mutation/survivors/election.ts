@@ -1,6 +1,6 @@
-/** Mutants that behave exactly like the machine. */
+/** Equivalent mutants, which behave exactly like the election machine. */
 const equivalent = {
-  'Does the same: the next branch handles this heartbeat as one from a leader, and changes nothing.':
+  'Equivalent: the next transition accepts the message as coming from a leader, with the same effect.':
     [
       'isFromMyLeader: is always false',
       'isFromMyLeader: without event.leader === event.from',
@@ -8,31 +8,29 @@ const equivalent = {
       "isFromMyLeader: without event.type !== 'detector.beat'",
       'isFromMyLeader: !== becomes ===',
     ],
-  'Does the same: hasResigned, which is checked first, excludes this heartbeat.': [
-    "isFromMyLeader: without event.type !== 'detector.beat' || event…",
-  ],
-  'Does the same: isOther, which is always checked together with it, excludes this too.': [
-    'isEligible: without event.from !== context.id',
-  ],
-  'Does the same: while a vote is being written there is a vote request of the present term. Entering another term leaves that state.':
+  'Equivalent: the check for a leader that has stepped down runs first and already excludes this heartbeat.':
+    ["isFromMyLeader: without event.type !== 'detector.beat' || event…"],
+  'Equivalent: this guard is always combined with another one that excludes messages from the node itself.':
+    ['isEligible: without event.from !== context.id'],
+  'Equivalent: while a vote is being persisted, a vote request of the current term is always pending. A term change exits that state.':
     [
       'isClaimStillGood: without context.claim !== null && context.claim…',
       'isClaimStillGood: without context.claim !== null',
       'isClaimStillGood: without context.claim.term === context.term',
     ],
-  'Does the same: a node that stepped down has forgotten its followers already.': [
+  'Equivalent: a leader already clears its follower state when it steps down.': [
     'lead: followers is not assigned',
   ],
 };
 
-/** Surviving mutants of the election, by the reason why they survive. */
+/** Surviving mutants of the election machine, grouped by reason. */
 export const election = {
   generated: {
     ...equivalent,
   },
   byHand: {
     ...equivalent,
-    'Only a node that breaks the protocol sends this, or the node itself. Rows have no such sender; whole nodes receive such messages in test/simulation/scenarios/byzantine.test.ts.':
+    'Only a faulty peer or the node itself would send this message. The test tables have no such sender; test/simulation/scenarios/byzantine.test.ts sends such messages to complete nodes.':
       [
         'isFromLeader: without event.from !== context.id',
         'isFromLeader: without event.term === context.term',
@@ -45,35 +43,36 @@ export const election = {
         'replica.prepare: guard removed (4)',
         'election.vote: guard removed (4)',
       ],
-    'The follower only restarts its timeout, and rows do not wait until it would have expired.': [
-      'isFromMyLeader: without event.term === context.term',
+    'The follower only resets its election timeout, and no test case waits for the original timeout to expire.':
+      [
+        'isFromMyLeader: without event.term === context.term',
 
-      'isFromMyLeader: without event.from === context.leader',
-      'isFromMyLeader: === becomes !==',
-      'isFromMyLeader: === becomes !== (2)',
-      'hasResigned: without event.leader !== event.from',
-      'hasResigned: without event.term === context.term',
-      'hasResigned: without event.from === context.leader',
-      'hasResigned: without event.from === context.leader && event.…',
-      'membership.left: guard removed',
-      'detector.beat: target following removed',
-      'detector.beat: target following removed (2)',
-      'replica.prepare: target following removed (2)',
-    ],
-    'No row checks the state of a follower after a heartbeat from its leader.': [
+        'isFromMyLeader: without event.from === context.leader',
+        'isFromMyLeader: === becomes !==',
+        'isFromMyLeader: === becomes !== (2)',
+        'hasResigned: without event.leader !== event.from',
+        'hasResigned: without event.term === context.term',
+        'hasResigned: without event.from === context.leader',
+        'hasResigned: without event.from === context.leader && event.…',
+        'membership.left: guard removed',
+        'detector.beat: target following removed',
+        'detector.beat: target following removed (2)',
+        'replica.prepare: target following removed (2)',
+      ],
+    'No test case checks the state of a follower after a heartbeat from its leader.': [
       'detector.beat: following becomes election.prospective',
     ],
-    'No row has a granted vote with a newer term.': [
+    'No test case has a granted vote with a higher term.': [
       "isNewer: without event.type === 'election.lean'",
     ],
-    'No row has a leader whose own vote completes the majority.': [
+    'No test case has a leader that needs to count itself to reach a quorum.': [
       'hasQuorum: without voter.node === id',
       'hasQuorum: without voter.store === store',
     ],
-    'No row has a node that was never a voter wait for its turn as a candidate.': [
+    'No test case lets the election timeout expire on a node that was never a voter.': [
       'isVoter: is always true',
     ],
-    'No row looks so far ahead: what is left of a former term, of pre-votes or of attempts shows only in the next election.':
+    'Stale state from an earlier term, pre-vote or attempt affects only the next election, and no test case runs that long.':
       [
         'advance: claim is not assigned',
         'noteLeader: lost is not assigned',
@@ -91,9 +90,9 @@ export const election = {
         'entry: granted is not assigned',
         'storage.written: action countAttempt removed',
       ],
-    'Rows set the end of the log before anything else. In none does it grow in a term that the node does not know.':
+    'The test cases set the last log entry before any other event. None appends an entry from a term that the node has not seen.':
       ['replica.appended: action noteLogEnd removed', 'guard: target .follower.leaderless removed'],
-    'In rows the newer term of an answer reaches a node that asked, and that of a leader reaches a follower. Other states are not tested for it.':
+    'The test cases deliver a response with a higher term only to a node that requested votes, and a message from a newer leader only to a follower. Other states are not covered.':
       [
         'election.lean: .follower.leaderless becomes election.leader',
         'election.lean: target .follower.leaderless removed',
@@ -103,8 +102,7 @@ export const election = {
         'actions: action advance removed (4)',
         'actions: action noteLeader removed (2)',
       ],
-    'No row repeats a vote request to a node that has granted it and follows a leader since.': [
-      'election.claim: action answerClaim removed',
-    ],
+    'No test case repeats a vote request to a node that has granted it and has since started to follow a leader.':
+      ['election.claim: action answerClaim removed'],
   },
 };

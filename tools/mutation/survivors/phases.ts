@@ -1,60 +1,56 @@
-/** Mutants that behave exactly like the machine. */
+/** Equivalent mutants, which behave exactly like the signal controller machine. */
 const equivalent = {
-  'Does the same: this state is not entered without an intersection or a next stage. The check is for the compiler.':
+  'Equivalent: the state is never entered without an intersection or a next stage. The check only narrows the type for the compiler.':
     [
       'isShared: without intersection !== null',
       'canStillSwitch: without !next',
       'isSensing: without !situation',
     ],
-  'Does the same: canStillHold, which is checked first, excludes this already.': [
-    'canStillSwitch: without isServing(context, preemption)',
-  ],
-  'Does the same: the action checks for itself whether a transit vehicle has priority.': [
+  'Equivalent: the guard for holding the current green is checked first and already excludes this case.':
+    ['canStillSwitch: without isServing(context, preemption)'],
+  'Equivalent: the action itself checks whether a transit vehicle has priority.': [
     'always: guard removed (3)',
     'always: target undecided removed',
   ],
-  'Does the same: whoever clears the intersection sees at once that people ordered other lamps.': [
+  'Equivalent: the `clearing` state immediately detects the operator override of the lamps.': [
     'orders.changed: .ordered becomes phases.startUp.clearing',
   ],
-  'Does the same: the new target is the initial state of the original target.': [
+  'Equivalent: the new target is the initial state of the original target.': [
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
-  'Does the same: whether a green is shown is read from the lamps alone.': [
+  'Equivalent: whether a green is displayed is derived from the lamp states alone.': [
     'takeShown: ...context is not assigned',
   ],
 };
 
-/** Surviving mutants of the signal controller, by the reason why they survive. */
+/** Surviving mutants of the signal controller machine, grouped by reason. */
 export const phases = {
   generated: {
     ...equivalent,
-    'No row lasts for the minutes after which forecasts are doubted.': [
-      'checkForecast: forecasts is not assigned',
-      'entry: action checkForecast removed',
-    ],
-    'No row has the calls to serve change when a green begins.': [
+    'No test case runs for the several minutes that it takes for wrong predictions to disable the adaptive planner.':
+      ['checkForecast: forecasts is not assigned', 'entry: action checkForecast removed'],
+    'No test case changes the set of calls to serve at the start of a green.': [
       'calls: ...callsToServe(left, next, event.at) is not assigned',
     ],
-    'No row goes on to a green that would show a stage ordered before.': [
+    'No test case continues until the green of a stage that an operator requested earlier.': [
       'orders.changed: action takeCall removed (3)',
       'on: action takeCall removed',
       'actions: action takeCall removed',
       'actions: action takeCall removed (2)',
     ],
-    'No row has the alarm of another machine while lamps flash by order.': [
-      'clock.due: guard removed (3)',
-    ],
-    'The other state goes on to the same decision at once.': [
+    'No test case fires a timer of another machine while the lamps flash under an operator override.':
+      ['clock.due: guard removed (3)'],
+    'The substituted target state immediately reaches the same decision.': [
       'clock.due: held becomes phases.green.sensing',
     ],
   },
   byHand: {
     ...equivalent,
-    'Rows look at the events emitted, not at a state in which there are none.': [
+    'The test cases check emitted events, and this state emits none.': [
       'hasNoIntersection: is always false',
       'lamps.ready: target awaitingRightOfWay removed',
     ],
-    'No row has the alarm of another machine, or another alarm, come just when it would be taken for the right one.':
+    'No test case fires an unrelated timer at a time when it could be mistaken for the expected one.':
       [
         'isCall: is always true',
 
@@ -64,16 +60,17 @@ export const phases = {
         'on: guard removed (3)',
         'clock.due: guard removed (6)',
       ],
-    'No row has a preemption come between a decision and the amber that it begins with.': [
-      'canStillHold: is always false',
-      'canStillHold: without isReplaceable(context, event.at)',
-      'always: target held removed (3)',
-      'always: guard removed (9)',
-      'always: target decided removed (3)',
-      'always: target held removed (4)',
-      'always: target decided removed (5)',
-    ],
-    'The next report of the sensors leads to the same decision within a second.': [
+    'No test case has a preemption arrive between the decision to change stage and the start of amber.':
+      [
+        'canStillHold: is always false',
+        'canStillHold: without isReplaceable(context, event.at)',
+        'always: target held removed (3)',
+        'always: guard removed (9)',
+        'always: target decided removed (3)',
+        'always: target held removed (4)',
+        'always: target decided removed (5)',
+      ],
+    'The next sensor report leads to the same decision within a second.': [
       'isSensing: without standingPreemption(context.calls, event…',
       'arrivals.lost: action takeExpected removed',
       'arrivals.expected: action takeExpected removed (2)',
@@ -84,15 +81,16 @@ export const phases = {
       'arrivals.expected: action takeExpected removed (6)',
       'arrivals.expected: action takeExpected removed (7)',
     ],
-    'No row looks so far ahead: what is left over is overwritten by the next decision.': [
-      'chooseCalls: calls is not assigned',
-      'takeShown: shown is not assigned (2)',
-      'sendFirstStage: now is not assigned',
-      'holdGreen: next is not assigned',
-      'walks: calls is not assigned',
-      'calls: ...callsToServe(left, next, event.at) is not assigned',
-    ],
-    'The next alarm or report of the sensors leads to the same decision within a second.': [
+    'The next decision overwrites the stale value, and no test case runs long enough to observe it.':
+      [
+        'chooseCalls: calls is not assigned',
+        'takeShown: shown is not assigned (2)',
+        'sendFirstStage: now is not assigned',
+        'holdGreen: next is not assigned',
+        'walks: calls is not assigned',
+        'calls: ...callsToServe(left, next, event.at) is not assigned',
+      ],
+    'The next timer or sensor report leads to the same decision within a second.': [
       'always: target held removed (2)',
       'always: target decided removed (4)',
     ],

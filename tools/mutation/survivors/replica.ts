@@ -1,6 +1,6 @@
-/** Mutants that behave exactly like the machine. */
+/** Equivalent mutants, which behave exactly like the replica machine. */
 const equivalent = {
-  'Does the same: most heartbeats contain nothing new and are skipped for speed. The action checks again.':
+  'Equivalent: the guard is only an optimisation that skips redundant heartbeats. The action repeats the check.':
     [
       'isNews: is always true',
       'isNews: without event.term > term || (event.term === te…',
@@ -12,46 +12,46 @@ const equivalent = {
       'isNews: > becomes >= (3)',
       'detector.beat: guard removed',
     ],
-  'Does the same: the state entered instead moves on at once to the right one.': [
+  'Equivalent: the state that is entered instead immediately transitions to the correct one.': [
     'election.elected: target backup removed',
   ],
 };
 
 const returnsToBackup = {
-  'A replica that has a complete snapshot returns from catchingUp to backup in the same step.': [
-    'election.advanced: backup becomes replica.catchingUp',
-  ],
+  'A replica that has a complete snapshot returns from `catchingUp` to `backup` in the same step.':
+    ['election.advanced: backup becomes replica.catchingUp'],
 };
 
-/** Surviving mutants of the replica, by the reason why they survive. */
+/** Surviving mutants of the replica machine, grouped by reason. */
 export const replica = {
   generated: {
     ...equivalent,
     ...returnsToBackup,
-    'No row has a part of a snapshot arrive from the leader with an older term.': [
+    'No test case delivers a snapshot chunk from the leader with an older term.': [
       'isOfLeader: without event.term === context.term',
     ],
   },
   byHand: {
     ...equivalent,
     ...returnsToBackup,
-    'No row has a backup learn of a leader from a heartbeat alone.': [
+    'No test case has a follower discover a leader from a heartbeat alone.': [
       'isNews: without event.term > term',
       'isNews: without event.from !== leader',
       'isNews: !== becomes ===',
     ],
-    'No row elects the leader of the present term again.': ['isStale: < becomes <='],
-    'No row elects a node that is catching up.': [
+    'No test case announces the leader of the current term a second time.': [
+      'isStale: < becomes <=',
+    ],
+    'No test case elects a node that is catching up.': [
       'election.elected: primary becomes replica.catchingUp',
       'election.elected: target primary removed (2)',
       'election.elected: action openTerm removed (2)',
     ],
-    'No row changes the leader while half of a snapshot has arrived, and checks what becomes of that half.':
-      [
-        'election.elected: action followLeader removed (2)',
-        'election.elected: action dropPartialSnapshot removed',
-      ],
-    'No row elects another leader before a primary knows of the next term, nor the same primary again, because the term comes first.':
+    'No test case checks what happens to a partially received snapshot when the leader changes.': [
+      'election.elected: action followLeader removed (2)',
+      'election.elected: action dropPartialSnapshot removed',
+    ],
+    'No test case elects another leader before the old leader has seen the new term, or re-elects the same leader, because the term change always arrives first.':
       [
         'election.elected: guard removed (6)',
         'election.elected: guard removed (7)',
@@ -63,7 +63,7 @@ export const replica = {
         'election.elected: action followLeader removed (4)',
         'election.elected: target draining removed',
       ],
-    'No row checks what a stopping primary keeps of later terms and writes, or requests a snapshot from it.':
+    'No test case checks how a leader that is shutting down handles later terms and completed writes, or requests a snapshot from it.':
       [
         'election.advanced: action advance removed (3)',
         'storage.written: action noteWritten removed (2)',
