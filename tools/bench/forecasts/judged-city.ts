@@ -7,7 +7,9 @@
  * disturbed if one occurred between the forecast and the lamp change, because the node could not
  * have predicted it.
  */
+
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
+import type { ForecastCheck } from '../../../machines/signal-control/forecast-check.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LampsSeen } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
@@ -168,12 +170,12 @@ class JudgedRun {
         const place = this.#city.place(node);
         const phases = place.stateOf('phases');
         const context = phases?.context as
-          | { plan: unknown; expected: unknown; offsetMs: unknown; forecasts: object }
+          | { plan: unknown; expected: unknown; offsetMs: unknown; forecasts: ForecastCheck }
           | undefined;
         const isKnown = [context?.expected, context?.offsetMs].map((one) => one === null);
-        const { doubtUntilMs } = { doubtUntilMs: null, ...context?.forecasts };
+        const fallbackUntilMs = context?.forecasts.doubtUntilMs ?? null;
         const isRunning = phases !== undefined && followsPhases(phases);
-        return [isRunning, place.observed.incarnation, context?.plan, isKnown, doubtUntilMs];
+        return [isRunning, place.observed.incarnation, context?.plan, isKnown, fallbackUntilMs];
       });
       this.#noteKnown(intersection.id, JSON.stringify(known));
     }
