@@ -1,15 +1,17 @@
 /**
- * Forecasts of platoons over the borders of a district. Nodes forecast departures into all streets,
- * also into those that lead to other districts. The gateway tells these districts, and passes what it
- * hears from them on to its own nodes. To these it is a neighbour's forecast like any other: they
- * expect only the share that really comes, and only while nobody is in sight who could lose by it
+ * Exchanges platoon forecasts across district borders. Nodes forecast departures into all streets,
+ * including streets that lead to other districts. The gateway sends those forecasts to the other
+ * districts, and relays their forecasts to its own nodes. A node treats a relayed forecast like one
+ * from any neighbour: it expects only the share of vehicles that actually arrives, and uses the
+ * forecast only while doing so would not delay a detected vehicle
  * (`machines/vehicle-detection/platoon-forecast.ts`).
  *
- * So a district that lies wastes some green, and nothing else. It can speak only of streets that lead
- * from it to here, and what it sends beyond its rate is dropped unread.
+ * False forecasts from another district can therefore waste green time, but have no other effect. A
+ * district can forecast only for streets that lead from it into this district, and messages above
+ * its rate limit are dropped without being parsed.
  *
- * Rejected: telling other districts that a street is full, too. Nodes give no green into a full
- * street, so a district that lies could hold up the traffic of its neighbours.
+ * Rejected alternative: also reporting full streets (spillback) across borders. Nodes give no green
+ * into a full street, so a false report could block the traffic of a neighbouring district.
  */
 import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
 import { messages } from '../../protocol/cluster/event.ts';
@@ -18,21 +20,21 @@ import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { read } from './messages.ts';
 
-/** Older forecasts say nothing of the present. In milliseconds. */
+/** Forecasts older than this are stale and are dropped. */
 const LATE_MS = 5_000;
-/** More than a forecast needs with as many streets and vehicles as a node can tell. */
+/** Maximum message size. Exceeds the size of the largest forecast that a node can send. */
 const BYTES_MAX = 20_000;
 /**
- * For each intersection at the border, messages that are read in a second. Two gateways of a district
- * send one between them.
+ * Maximum number of messages parsed per second for each border intersection. The two gateways of a
+ * district together send one message per second for each intersection.
  */
 const READ_A_SECOND = 4;
 
 const { intersection, streets } = messages['arrivals.forecast'].payload.properties;
 const borderForecastSchema = Type.Object({
-  /** When it was sent, in Unix time. */
+  /** Unix time at which the forecast was sent. */
   atMs: Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
-  /** Both as in `arrivals.forecast`. */
+  /** `intersection` and `streets` have the same meaning as in `arrivals.forecast`. */
   intersection,
   streets,
 });
@@ -40,20 +42,20 @@ export type BorderForecast = Static<typeof borderForecastSchema>;
 const check = schemaCheck(borderForecastSchema);
 
 interface Neighbour {
-  /** Streets from here to there. */
+  /** Streets from this district to the neighbouring district. */
   readonly leaving: Set<string>;
-  /** Streets from there to here. */
+  /** Streets from the neighbouring district to this district. */
   readonly arriving: Set<string>;
-  /** Intersections there from which these come. */
+  /** Intersections of the neighbouring district at which the arriving streets start. */
   readonly origins: Set<string>;
-  /** Intersections here whose last forecast had vehicles: it has to be withdrawn. */
+  /** Local intersections whose last forecast contained vehicles and must be withdrawn later. */
   readonly open: Set<string>;
-  /** The present second, and how many messages were read in it. */
+  /** Rate limiter state: the current second, and the number of messages received in that second. */
   second: number;
   count: number;
 }
 
-/** No id contains a space. */
+/** Returns the lookup key of a street. Keys are unambiguous because ids contain no spaces. */
 const streetOf = (from: string, to: string): string => `${from} ${to}`;
 
 export class BorderForecasts {
@@ -71,12 +73,12 @@ export class BorderForecasts {
     }
   }
 
-  /** The districts at the borders of this one. */
+  /** Names of the neighbouring districts. */
   get districts(): readonly string[] {
     return [...this.#neighbours.keys()];
   }
 
-  /** What other districts should hear of this forecast of a node. */
+  /** Converts a local node's forecast into the messages to send to neighbouring districts. */
   tell(
     { intersection: from, streets: all }: Pick<Forecast, 'intersection' | 'streets'>,
     atMs: number,
@@ -90,7 +92,10 @@ export class BorderForecasts {
     });
   }
 
-  /** What the nodes should hear of a message from another district; undefined if nothing. */
+  /**
+   * Converts a message from another district into a forecast for the local nodes. Returns undefined
+   * if the message is invalid, stale or over the rate limit.
+   */
   hear(bytes: Uint8Array, district: string, atMs: number): Forecast | undefined {
     const neighbour = this.#neighbours.get(district);
     if (!neighbour || bytes.length > BYTES_MAX || !mayRead(neighbour, atMs)) return undefined;
@@ -113,7 +118,7 @@ export class BorderForecasts {
   }
 }
 
-/** Whether one more message of this neighbour is read. Counts it. */
+/** Counts a message from a neighbouring district. Returns true if it is within the rate limit. */
 const mayRead = (neighbour: Neighbour, atMs: number): boolean => {
   const second = Math.floor(atMs / 1000);
   if (second !== neighbour.second) Object.assign(neighbour, { second, count: 0 });

@@ -1,6 +1,7 @@
 /**
- * What a gateway tells of its district: a summary of the present, and an event for everything that
- * changes. It is made from what an observer knows, so no node has to do anything for it.
+ * Builds the messages that a gateway publishes about its district: a status summary, and an event
+ * for each change. All of them are derived from an observer's state, so they cause no extra work
+ * for the nodes.
  */
 import { alarmText } from '../../protocol/alarm-rows.ts';
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
@@ -10,17 +11,17 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { ALARMS_TOLD_MAX, type CityEvent, type DistrictMap, type Summary } from './messages.ts';
 
-/** Who tells, and when by its clock. */
+/** The publishing district and gateway, and the time on the gateway's clock. */
 export interface Teller {
   readonly district: string;
   readonly gateway: string;
   readonly atMs: number;
 }
 
-/** What an observer knows of a district. */
+/** The state of a district as seen by an observer. */
 export interface Known {
   readonly state: State;
-  /** The nodes that it sees. */
+  /** The nodes in the observer's membership view. */
   readonly view: readonly string[];
   readonly leader: string | null;
   readonly term: number;
@@ -67,7 +68,10 @@ export const summaryOf = (
   };
 };
 
-/** Everything in a summary but times, the number of log entries and who tells it. */
+/**
+ * Returns a key for detecting summary changes. It excludes timestamps, the commit index and the
+ * gateway name.
+ */
 export const newsOf = ({ atMs: _, toldMs, commit, gateway, ...news }: Summary): string =>
   JSON.stringify(news);
 
@@ -84,8 +88,9 @@ export const mapOf = (teller: Teller, { intersections, links }: District): Distr
 };
 
 /**
- * The event of a committed entry, if it concerns people at the centre: what was ordered, and who
- * leads. Every gateway of the district gives it the same id, because the log is the same for all.
+ * Converts a committed entry to an event if it is relevant to the control centre, such as an
+ * operator order or a leader change. All gateways of a district assign the same event id, because
+ * they follow the same log.
  */
 export const eventOfEntry = (
   teller: Teller,
@@ -96,13 +101,13 @@ export const eventOfEntry = (
   if (command.kind === 'term.open') {
     return { ...teller, id, kind: 'led', node: command.leader, text };
   }
-  // Buses call all the time, and the logs of the cabinets have them.
+  // Skip transit priority calls: they are frequent, and the cabinets' event logs record them.
   const isRoutine = command.kind === 'priority.call';
   const isTold = (isOperators(command) && !isRoutine) || command.kind.startsWith('preempt.');
   return isTold ? { ...teller, id, kind: 'agreed', text } : undefined;
 };
 
-/** The events of alarms that were raised or ended since `before`. */
+/** Returns an event for each alarm that was raised or cleared since `before`. */
 export const eventsOfAlarms = (
   teller: Teller,
   before: readonly DistrictAlarm[],
@@ -126,6 +131,9 @@ export const eventsOfAlarms = (
   ];
 };
 
-/** Its node says since when it stands, so all gateways know the same instant. */
+/**
+ * Identifies an alarm. The start time comes from the alarm's node, so all gateways compute the same
+ * id.
+ */
 const idOf = ({ node, alarm, about = '', sinceMs }: DistrictAlarm): string =>
   [node, alarm, about, sinceMs].join(' ');

@@ -1,7 +1,7 @@
 /**
- * One district's gateway to its city: it keeps telling the server beside the district how the
- * district is, and what has happened. It has neither a connection nor a clock of its own, so that
- * simulated cities run the same gateway.
+ * The gateway between a district and its city. It publishes the district's status and events to the
+ * district's NATS server. The storage engine and the clock are injected, so that simulations run
+ * the same gateway code.
  */
 import { createActor } from 'xstate';
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
@@ -20,26 +20,37 @@ import {
 import type { CityEvent, DistrictMap, Summary } from './messages.ts';
 import { outboxMachine } from './outbox.ts';
 
-/** How often the centre hears of the district, and how often it is looked for changes. */
+/** Intervals for publishing the summary, polling for changes and publishing the map. */
 const SUMMARY_MS = 10_000;
 const LOOK_MS = 1_000;
 const MAP_MS = 60_000;
-/** An alarm may have come and gone in this time. In milliseconds. */
+/**
+ * A pause in monitoring of at least this length is reported, because an alarm may have been missed.
+ */
 const UNWATCHED_MS = 3 * SUMMARY_MS;
-/** The pause after a server that did not answer. In milliseconds. */
+/** Delay before retrying after the server did not respond. */
 const AGAIN_MS = 5_000;
 
-/** The server beside the district, or a simulated one. Nothing here may throw. */
+/** Storage on the district's NATS server, or a simulation of it. Implementations must not throw. */
 export interface Engine {
-  /** Keeps an event, unless it has one of this id. Calls back with whether the server has it. */
+  /**
+   * Stores an event unless one with the same id exists. Calls `done` with true if the server has
+   * the event.
+   */
   readonly keep: (event: CityEvent, done: (isKept: boolean) => void) => void;
-  /** Replaces the last summary or map. Another follows, so a failure is of no account. */
+  /**
+   * Replaces the stored summary or map. Failures are harmless, because both are republished
+   * periodically.
+   */
   readonly replace: (message: Summary | DistrictMap) => void;
-  /** The last summary by any gateway: null if there is none, undefined if no answer came. */
+  /**
+   * Fetches the latest summary from any gateway. Calls `done` with null if there is none, and with
+   * undefined if the server did not respond.
+   */
   readonly lastSummary: (done: (summary: Summary | null | undefined) => void) => void;
 }
 
-/** XState's clock, and the time of day. */
+/** An XState clock that also provides wall-clock time. */
 export interface GatewayClock {
   readonly setTimeout: (act: () => void, ms: number) => unknown;
   readonly clearTimeout: (timer: never) => void;
@@ -51,13 +62,13 @@ interface GatewayOptions {
   readonly district: District;
   readonly engine: Engine;
   readonly clock: GatewayClock;
-  /** The name of this gateway, different for each run. */
+  /** The name of this gateway, unique for each run. */
   readonly gateway: string;
-  /** Hears every event as it is told. */
+  /** Called for each event when it is queued for publishing. */
   readonly tell?: (event: CityEvent) => void;
 }
 
-/** What the replica of an observer knows. */
+/** The state of an observer's replica. */
 export interface Followed {
   readonly state: State;
   readonly leader?: string | null;
@@ -65,7 +76,7 @@ export interface Followed {
   readonly commit: number;
 }
 
-/** Whether something may have happened since this summary that nobody has told. */
+/** True if events may have gone unpublished between this summary and the start of the gateway. */
 const hasMissed = (
   { commit, atMs, toldMs }: Summary,
   begin: Pick<Summary, 'commit' | 'atMs'>,
@@ -79,7 +90,7 @@ export class Gateway {
   #follow: (() => Followed | undefined) | undefined;
   #told: readonly DistrictAlarm[] = [];
   #group = '';
-  /** The last entry of the log that it has seen, and when. */
+  /** Index of the last log entry that the gateway has seen, and the time at which it was seen. */
   #last = { index: 0, atMs: 0 };
   #news = '';
   #summaryAtMs = Number.NEGATIVE_INFINITY;
@@ -92,7 +103,7 @@ export class Gateway {
     this.#outbox = createActor(outboxMachine, { clock: clock as never });
     this.#outbox.on('engine.write', ({ event, number }) =>
       engine.keep(event, (isKept) => {
-        // The answer may come after the end.
+        // The response may arrive after the gateway has been closed.
         if (!this.#isClosed)
           this.#outbox.send({ type: isKept ? 'engine.kept' : 'engine.failed', number });
       }),
@@ -100,7 +111,7 @@ export class Gateway {
     this.#outbox.on('outbox.lost', ({ events }) => {
       const { gateway, atMs } = this.#teller();
       const id = `lost ${gateway} ${atMs}`;
-      // The machine is not through with the event that filled it.
+      // Defer the write: the outbox is still processing the event that caused the overflow.
       clock.setTimeout(
         () => this.#write({ id, kind: 'unwatched', text: `${events} events were lost` }),
         0,
@@ -109,7 +120,7 @@ export class Gateway {
     this.#outbox.start();
   }
 
-  /** Receives every event of the observer's bus, from before the district is found. */
+  /** Receives every event on the observer's bus, starting before the district is discovered. */
   record = (event: (Emitted | Heard) & { at: number }): void => {
     switch (event.type) {
       case 'genesis.formed':
@@ -135,7 +146,10 @@ export class Gateway {
     }
   };
 
-  /** The district is found. `follow` gives what its replica knows now. */
+  /**
+   * Starts the gateway once the district has been discovered. `getReplica` returns the current
+   * state of the observer's replica.
+   */
   open(follow: () => Followed | undefined): void {
     this.#follow = follow;
     const { commit = 0 } = follow() ?? {};
@@ -145,8 +159,8 @@ export class Gateway {
   }
 
   /**
-   * Begins to tell. Before, it says for how long nobody watched, unless another gateway goes on and
-   * gets everything told that it saw until then.
+   * Starts publishing. First reports any monitoring gap since the last stored summary, unless
+   * another gateway is still running and publishes everything up to the start of this gateway.
    */
   #watchFrom(begin: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
     if (this.#isClosed) return;
@@ -161,7 +175,7 @@ export class Gateway {
           const { toldMs: sinceMs } = last;
           const { atMs } = begin;
           const id = `unwatched ${sinceMs} ${atMs}`;
-          const text = 'no gateway watched the district';
+          const text = 'no gateway was monitoring the district';
           this.#write({ id, kind: 'unwatched', text, sinceMs, atMs });
         }
         this.#look();
@@ -175,14 +189,14 @@ export class Gateway {
   }
 
   /**
-   * The log goes on after `index`. An observer that was behind may get a snapshot of the state, and
-   * never the entries before it.
+   * Reports a gap if entries up to `index` were skipped. An observer that has fallen behind may
+   * receive a snapshot and never see the entries before it.
    */
   #skipTo(index: number): void {
     const { index: last, atMs: sinceMs } = this.#last;
     if (last === 0 || index <= last) return;
     const id = `entries ${this.#group} ${last + 1} ${index}`;
-    const text = `entries ${last + 1} to ${index} of the log were not seen`;
+    const text = `the gateway missed log entries ${last + 1} to ${index}`;
     this.#write({ id, kind: 'unwatched', text, sinceMs });
   }
 

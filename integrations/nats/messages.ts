@@ -1,6 +1,7 @@
 /**
- * What a district tells the centre of its city. A summary has counts and exceptions, so that it
- * stays small in a large district: whatever is not named there works as planned.
+ * Schemas of the messages that a district publishes to the control centre. A summary contains only
+ * counts and exceptions, so that it stays small in a large district. Any intersection that it does
+ * not list is in normal operation.
  */
 import { alarmSchema } from '../../protocol/alarms.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
@@ -8,9 +9,12 @@ import { INTERSECTIONS_MAX, idSchema, LINKS_MAX } from '../../protocol/district/
 import { extended, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
-/** The most events in one part of a log: 300 kB, of the megabyte that a server takes. */
+/**
+ * Maximum number of events in a log chunk: about 300 kB, against the server's payload limit of 1
+ * MB.
+ */
 export const PART_ROWS_MAX = 20_000;
-/** More alarms than these are told by their number alone. */
+/** Maximum number of alarms listed in a summary. Further alarms are only counted. */
 export const ALARMS_TOLD_MAX = 100;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
@@ -18,10 +22,10 @@ const instant = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const ids = Type.Array(idSchema, { maxItems: INTERSECTIONS_MAX });
 const text = Type.String({ maxLength: 1000 });
 
-/** Who told it, and when by the clock of its host, in Unix time. */
+/** Fields common to all messages: the publisher, and the Unix time on the publisher's clock. */
 const toldFields = {
   district: nameSchema,
-  /** The gateway that tells it. A district may have two. */
+  /** The publishing gateway. A district may have two gateways. */
   gateway: Type.String({ minLength: 1, maxLength: 64 }),
   atMs: instant,
 };
@@ -30,25 +34,25 @@ export const districtAlarmSchema = extended(alarmSchema, { node: idSchema });
 
 export const summarySchema = Type.Object({
   ...toldFields,
-  /** Where the stream of the district is kept, if its server names a domain. */
+  /** JetStream domain of the district's streams, if its server has one. */
   domain: Type.Optional(Type.String({ maxLength: 200 })),
   leader: Type.Optional(idSchema),
   term: count,
   commit: count,
-  /** The server has everything that this gateway saw until then. */
+  /** The server has stored all events that this gateway observed up to this time. */
   toldMs: instant,
-  /** Nodes that belong to the district, and how many of them are there. */
+  /** Number of member nodes (`nodes`), and how many of them are reachable (`present`). */
   nodes: count,
   present: count,
   intersections: count,
   plan: Type.Optional(Type.Object({ id: idSchema, cycleS: Type.Number() })),
-  /** Intersections whose lamps do not run their stages, by what they do instead. */
+  /** Intersections that are not running their normal stages, grouped by state. */
   unserved: ids,
   latched: ids,
   flashing: ids,
   dark: ids,
   preempted: ids,
-  /** How many things stand by order. */
+  /** Number of active operator orders. */
   orders: count,
   alarms: Type.Array(districtAlarmSchema, { maxItems: ALARMS_TOLD_MAX }),
   alarmCount: count,
@@ -62,47 +66,47 @@ export const mapSchema = Type.Object({
   intersections: Type.Array(
     Type.Object({
       id: idSchema,
-      /** In metres, as in the district file: x to the east, y to the north. */
+      /** Position in metres, as in the district file: x to the east, y to the north. */
       x: coordinate,
       y: coordinate,
     }),
     { maxItems: INTERSECTIONS_MAX },
   ),
-  /** Streets, by the places of their ends in `intersections`. */
+  /** Streets, as pairs of indices into `intersections`. */
   links: Type.Array(Type.Tuple([count, count]), { maxItems: LINKS_MAX }),
 });
 export type DistrictMap = Static<typeof mapSchema>;
 
 export const EVENT_KINDS = [
-  /** An alarm was raised, or is over. */
+  /** An alarm was raised or cleared. */
   'raised',
   'ended',
-  /** Another node leads. */
+  /** The leader changed. */
   'led',
-  /** The district has agreed on a plan, an order, a call or other timing. */
+  /** The district committed a plan, an operator order, a preemption call or a timing change. */
   'agreed',
-  /** No gateway watched from `sinceMs` until `atMs`: what happened then is in the cabinets. */
+  /** No gateway was monitoring from `sinceMs` to `atMs`. Only the cabinets recorded that period. */
   'unwatched',
 ] as const;
 
 export const eventSchema = Type.Object({
   ...toldFields,
-  /** The same for every gateway that sees it, so that each event is kept once. */
+  /** All gateways assign the same id to an event, so that it is stored only once. */
   id: Type.String({ minLength: 1, maxLength: 300 }),
   kind: Type.Enum(EVENT_KINDS),
   node: Type.Optional(idSchema),
   text,
-  /** When it began, if that was earlier. */
+  /** Start time, if the event covers a period that began before `atMs`. */
   sinceMs: Type.Optional(instant),
-  /** It was agreed on before the gateway watched, nobody knows when. */
+  /** True if the command was committed at an unknown time before the gateway started monitoring. */
   isEarlier: Type.Optional(Type.Literal(true)),
 });
 export type CityEvent = Static<typeof eventSchema>;
 
 /**
- * One part of the high-resolution log of an intersection: all events from `fromMs`, and before
- * `untilMs`. It begins where the last part ended, or `lostMs` later: the cabinet had deleted what was
- * between before anybody fetched it.
+ * A chunk of an intersection's high-resolution event log: all events from `fromMs` (inclusive) to
+ * `untilMs` (exclusive). A chunk starts where the previous chunk ended, or `lostMs` later if the
+ * cabinet deleted the events in between before they were forwarded.
  */
 export const logPartSchema = Type.Object({
   ...toldFields,
@@ -110,12 +114,12 @@ export const logPartSchema = Type.Object({
   fromMs: instant,
   untilMs: instant,
   lostMs: Type.Optional(instant),
-  /** Rows of time in milliseconds after `fromMs`, event code and parameter. */
+  /** One row per event: milliseconds after `fromMs`, event code and parameter. */
   rows: Type.Array(Type.Tuple([count, count, count]), { maxItems: PART_ROWS_MAX }),
 });
 export type LogPart = Static<typeof logPartSchema>;
 
-/** Whoever can publish on a subject can send anything, so everything received is checked. */
+/** Validators for received messages. Any client with publish permission can send arbitrary data. */
 export const checks = {
   summary: schemaCheck(summarySchema),
   map: schemaCheck(mapSchema),
@@ -126,7 +130,9 @@ export const checks = {
 export const bytesOf = (message: object): Uint8Array =>
   new TextEncoder().encode(JSON.stringify(message));
 
-/** The message in these bytes, or undefined if it is none. */
+/**
+ * Parses and validates a JSON message. Returns undefined if the message is malformed or invalid.
+ */
 export const read = <T>(
   bytes: Uint8Array,
   { isValid }: { isValid: (value: unknown) => value is T },

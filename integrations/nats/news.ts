@@ -1,20 +1,23 @@
 /**
- * What happened in a district lately, for operators who follow it from the centre. They ask for what
- * came after the last event that they know. Old events are dropped, so whoever asks too late has to
- * ask for the state again.
+ * Buffers a district's recent events for remote operators. A client requests the events after the
+ * last sequence number that it has seen. Old events are evicted, so a client that falls too far
+ * behind must reload the state.
  */
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { NEWS_MAX, RELAYED, type RelayedEvent, type RelayedMessage } from './questions.ts';
 
-/** The most events that are kept: some seconds of a large district whose lamps are followed. */
+/** Maximum number of buffered events: a few seconds of lamp status changes in a large district. */
 const KEPT_MAX = 20_000;
-/** The most nodes and kinds of messages. Without keys anybody can invent names. */
+/**
+ * Maximum number of cached messages, one per node and type. Without keys, a sender can invent any
+ * number of node names.
+ */
 const TOLD_MAX = 10_000;
 
 interface Known<E> {
   readonly event: E;
   readonly atMs: number;
-  /** By which two equal messages are known. */
+  /** The serialised message, used to detect duplicates. */
   readonly text: string;
 }
 
@@ -23,13 +26,15 @@ const isRelayed = (event: BusEvent): event is Extract<BusEvent, { type: RelayedM
 
 export class News {
   readonly #kept: Known<RelayedEvent>[] = [];
-  /** What each node has told last, by kind and node. */
+  /** The latest message of each type from each node. */
   readonly #told = new Map<string, Known<RelayedMessage>>();
   readonly #view = new Set<string>();
-  /** The number of the last event. */
+  /** Sequence number of the latest event. */
   last = 0;
 
-  /** Receives every event of an observer's bus. Returns whether there is news. */
+  /**
+   * Processes an event from the observer's bus. Returns true if the event was added to the buffer.
+   */
   see(event: BusEvent): boolean {
     if (event.type === 'membership.joined') this.#view.add(event.peer);
     if (event.type === 'membership.left') this.#forget(event.peer);
@@ -44,7 +49,10 @@ export class News {
     return isRelayed(event) && this.#hear(event);
   }
 
-  /** The events after this number, with how long ago they were. Undefined if some are dropped. */
+  /**
+   * Returns the events after a sequence number, with their ages. Returns undefined if the number is
+   * out of range, for example because events were evicted.
+   */
   after(number: number, nowMs: number): { events: RelayedEvent[]; last: number } | undefined {
     const first = this.last - this.#kept.length;
     if (number < first || number > this.last) return undefined;
@@ -52,7 +60,7 @@ export class News {
     return { events: known.map((one) => agedAt(one, nowMs)), last: number + known.length };
   }
 
-  /** What the nodes have told last, of these kinds. */
+  /** Returns each node's latest messages of the given types. */
   told(kinds: readonly RelayedMessage['type'][], nowMs: number): RelayedMessage[] {
     return [...this.#told.values()].flatMap((known) => {
       const { type, from } = known.event;
@@ -67,7 +75,7 @@ export class News {
     const before = this.#told.get(key);
     if (!before && this.#told.size >= TOLD_MAX) return false;
     this.#told.set(key, { event, atMs, text });
-    // Followers get what lamps and orders are like, and only when it is something else.
+    // Buffer only lamp statuses and alarms, and only when they have changed.
     const isFollowed = event.type === 'phases.tell' || event.type === 'node.alarms';
     return isFollowed && before?.text !== text && this.#keep({ event, atMs, text });
   }

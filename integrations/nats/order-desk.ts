@@ -1,10 +1,11 @@
 /**
- * Decides which orders from the centre count in this district.
+ * Authorises the orders that a district receives from the control centre.
  *
- * Whoever runs a server on the way can record an order, hold it back, and say it again. So the
- * district gives a number for each order, and the operator signs it together with the order, the
- * district and a lifetime. A number is good once. The lifetime begins when the number is given, by
- * the district's own clock, which only ever goes forward: the time of day does not matter.
+ * An attacker who controls an intermediate NATS server can record, delay and replay an order. The
+ * gateway therefore issues a nonce for each order (`number` on the wire), and the operator signs
+ * the nonce together with the command, the district name and a lifetime. A nonce is valid only
+ * once. The lifetime starts when the nonce is issued and is measured on the gateway's monotonic
+ * clock, so wall-clock time is irrelevant.
  */
 import {
   type Command,
@@ -22,9 +23,9 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { tokenSchema } from './questions.ts';
 
-/** The longest lifetime of an order. In milliseconds. */
+/** Maximum lifetime of an order. */
 export const LIFETIME_MS_MAX = 30_000;
-/** The most numbers that are good at one time. */
+/** Maximum number of outstanding nonces. */
 const NUMBERS_MAX = 10_000;
 
 const acknowledgementSchema = Type.Object({
@@ -42,12 +43,15 @@ export const signedOrderSchema = Type.Object({
   lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
   command: Type.Unsafe<Ordered>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
-  /** What the operators allow the key that has signed, if it is not their own. */
+  /** The grant that specifies the signing key's permissions, if it is a limited key. */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
 });
 export type SignedOrder = Static<typeof signedOrderSchema>;
 
-/** The text that an operator signs. No other word of an operator begins like this. */
+/**
+ * Builds the text that an operator signs. The prefix `city.order` separates it from all other
+ * signed operator messages.
+ */
 export const orderWord = ({
   number,
   district,
@@ -56,14 +60,17 @@ export const orderWord = ({
 }: Pick<SignedOrder, 'number' | 'district' | 'lifetimeMs' | 'command'>): string =>
   `city.order ${canonicalJson({ number, district, lifetimeMs, command })}`;
 
-/** The keys of the district, as the gateway has them. */
+/** The district's keys, as held by the gateway. */
 export interface DeskKeys {
   readonly hasOperators: boolean;
-  /** Whether nodes take orders that this gateway signs. */
+  /** True if nodes accept orders that this gateway signs. */
   readonly isOperator: boolean;
-  /** What the gateway's own key may order, if not everything. */
+  /** The permissions of the gateway's own key, if it is a limited key. */
   readonly limits?: OperatorLimits | undefined;
-  /** Who signed the text: undefined if no operator did. */
+  /**
+   * Verifies a signature and returns the signer's permissions. Returns undefined if no operator
+   * signed the text.
+   */
   signerOf(
     word: string,
     proof: string,
@@ -74,9 +81,9 @@ export interface DeskKeys {
 interface DeskOptions {
   readonly district: string;
   readonly keys: DeskKeys | undefined;
-  /** Orders count without a signature, where the district has no key of operators. */
+  /** True if unsigned orders are accepted when the district has no operator key. */
   readonly isOpen: boolean;
-  /** A new random text that nobody can guess. */
+  /** Generates an unpredictable random string. */
   readonly nonce: () => string;
 }
 
@@ -87,28 +94,37 @@ interface Given {
 
 export class OrderDesk {
   readonly #options: DeskOptions;
-  /** By number, the oldest first. */
+  /** Outstanding nonces, oldest first. */
   readonly #given = new Map<string, Given>();
 
   constructor(options: DeskOptions) {
     this.#options = options;
   }
 
-  /** Why no order of somebody who can sign, or cannot, would count here. */
+  /**
+   * Returns the reason why this gateway rejects all signed or all unsigned orders, or undefined if
+   * it accepts them.
+   */
   objection(isSigned: boolean): string | undefined {
     const { keys, isOpen, district } = this.#options;
     if (!keys?.hasOperators) {
       if (isOpen) return undefined;
-      return `${district} has no key of operators, so anybody could order: its gateway only tells. Give the district keys (greenwave key), or start greenwave city with --unsigned-orders`;
+      return (
+        `${district} has no operator key, so its gateway is read-only. Create keys for the district ` +
+        '(greenwave key), or start greenwave city with --unsigned-orders to accept orders from anyone'
+      );
     }
     if (!keys.isOperator) {
-      return `the gateway of ${district} has no key to order with, and only tells: make it one with greenwave key limit, and name it with --key-file of greenwave city`;
+      return (
+        `the gateway of ${district} is read-only because it has no key to sign orders: create one ` +
+        'with greenwave key limit, and pass it to greenwave city with --key-file'
+      );
     }
     if (isSigned) return undefined;
-    return `${district} takes signed orders only: name the operator’s key with --key-file`;
+    return `${district} accepts only signed orders: specify an operator key with --key-file`;
   }
 
-  /** A number for one order, or undefined while too many are good. */
+  /** Issues a nonce for one order. Returns undefined if too many nonces are outstanding. */
   number(nowMs: number): string | undefined {
     for (const [number, { atMs }] of this.#given) {
       if (nowMs - atMs <= LIFETIME_MS_MAX) break;
@@ -120,39 +136,43 @@ export class OrderDesk {
     return number;
   }
 
-  /** Why the order does not count, or undefined if it does: then its number is used up. */
+  /**
+   * Returns the reason for rejecting an order, or undefined if it is authorised. An order with a
+   * valid signature consumes its nonce.
+   */
   refusal(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
     const { district, keys } = this.#options;
     const { number, lifetimeMs, command, proof, grant } = order;
     const objection = this.objection(proof !== undefined);
     if (objection !== undefined) return objection;
-    if (order.district !== district) return `it is for ${order.district}, and this is ${district}`;
+    if (order.district !== district)
+      return `the order is addressed to ${order.district}, but this district is ${district}`;
     const signer = keys?.hasOperators
       ? keys.signerOf(orderWord(order), proof ?? '', grant)
       : { limits: undefined };
-    if (!signer) return `no operator of ${district} has signed it like this`;
+    if (!signer) return `the order has no valid signature from an operator of ${district}`;
     const given = this.#given.get(number);
     if (!given) {
-      return 'its number is not good: this gateway did not give it, or too long ago';
+      return 'unknown nonce: it has expired, or this gateway did not issue it';
     }
-    if (given.isUsed) return 'it was said before, and an order counts once';
+    if (given.isUsed) return 'replayed order: its nonce has already been used';
     given.isUsed = true;
     const agoMs = nowMs - given.atMs;
     if (agoMs > lifetimeMs) {
-      return `it came after ${seconds(agoMs)}, and was good for ${seconds(lifetimeMs)}`;
+      return `the order expired: it arrived after ${seconds(agoMs)}, but its lifetime was ${seconds(lifetimeMs)}`;
     }
-    if (!isFromOutside(command)) return `${command.kind} is nothing that operators order`;
+    if (!isFromOutside(command)) return `${command.kind} is not an operator command`;
     const limit = signer.limits && limitOf(signer.limits, command, state);
     if (limit !== undefined) return limit;
-    // The nodes would refuse it.
+    // Also check the gateway's own key: the nodes would reject a command that it does not permit.
     const own = keys?.limits && limitOf(keys.limits, command, state);
-    return own && `the gateway of ${district} has a key that does not suffice: ${own}`;
+    return own && `the key of the gateway of ${district} does not permit this command: ${own}`;
   }
 }
 
 const seconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
-/** The log has other commands, too, which only nodes give. */
+/** True for commands that operators may send. Only nodes may propose the other log commands. */
 const isFromOutside = (command: Ordered): boolean =>
   command.kind === 'alarm.acknowledge' || command.kind === 'preempt.clear' || isOperators(command);
 
@@ -163,7 +183,7 @@ const limitOf = (
 ): string | undefined => {
   if (command.kind === 'alarm.acknowledge') return limitAgainstAcknowledging(limits);
   if (command.kind !== 'preempt.clear') return limitAgainst(limits, command);
-  // Whoever may call for green may end it there.
+  // A key that may call a preemption at an intersection may also clear it.
   const call = preemptions.find(({ id }) => id === command.id);
   return call && limitAgainst(limits, { ...call, kind: 'preempt.call' });
 };

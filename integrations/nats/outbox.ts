@@ -1,21 +1,21 @@
 /**
- * What a district still has to tell its city: events in their order, each until the server has it.
- * While the server is away they wait; of too many, the oldest are lost, and that is told, too.
+ * The gateway's outbox: a queue of events to publish in order. Each event is retried until the NATS
+ * server has stored it. While the server is unreachable, events accumulate. If the queue overflows,
+ * the oldest events are dropped and the loss is reported.
  *
- * The machine decides what is written when. It has no connection: it emits what is to be written,
- * and hears what became of it.
+ * The machine performs no I/O. It emits write requests and receives their results as events.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
 import type { CityEvent } from './messages.ts';
 
-/** Events that wait at most. Beyond, so many of the oldest are lost at once. */
+/** Maximum number of queued events, and how many of the oldest are dropped on overflow. */
 export const WAITING_MAX = 2_000;
 const LOST_AT_ONCE = 200;
-/** The pause after a failure. In milliseconds. */
+/** Delay before a failed write is retried. */
 const AGAIN_MS = 2_000;
 
 interface Letter {
-  /** Counts the events of this gateway. */
+  /** Sequence number of the event within this gateway. */
   readonly number: number;
   readonly event: CityEvent;
 }
@@ -27,7 +27,7 @@ interface Context {
 
 export type OutboxEvent =
   | { readonly type: 'outbox.add'; readonly event: CityEvent }
-  /** The server has the event, from this gateway or from another one. */
+  /** The server has stored the event, whether from this gateway or from another. */
   | { readonly type: 'engine.kept'; readonly number: number }
   | { readonly type: 'engine.failed'; readonly number: number };
 
@@ -59,7 +59,7 @@ export const outboxMachine = setup({
     tellLoss: emit({ type: 'outbox.lost', events: LOST_AT_ONCE }),
     write: emit(({ context: { waiting } }): OutboxRequest => {
       const [first] = waiting;
-      if (!first) throw new Error('an empty outbox writes nothing');
+      if (!first) throw new Error('cannot write from an empty outbox');
       return { type: 'engine.write', ...first };
     }),
   },
@@ -77,7 +77,8 @@ export const outboxMachine = setup({
       on: {
         'engine.kept': [
           { guard: 'isFirst', target: 'next' },
-          // It was given up meanwhile.
+          // The stored event was dropped from the queue during the write, so write the new first
+          // event.
           { target: 'writing', reenter: true },
         ],
         'engine.failed': 'pausing',

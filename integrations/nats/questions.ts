@@ -1,48 +1,58 @@
 /**
- * What operators at the centre ask of a district, and how its gateway answers. Each question has one
- * answer, and nothing is kept: when nobody answers, the asker knows at once.
+ * Schemas of the queries that remote operators send to a district's gateway, and of the responses.
+ * Each query has one response and no server stores it, so the client fails immediately if there is
+ * no responder.
  *
- * Answers have what an observer in the district receives, so that the same commands work over both
- * ways.
+ * Responses contain the same events that an observer inside the district receives, so the same CLI
+ * commands work locally and over NATS.
  */
 import { facts, type Message, messages } from '../../protocol/cluster/event.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { extended, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
-/** The most events of the past in one answer. Whoever asks for more asks again. */
+/** Maximum number of buffered events per response. A client sends another query to get the rest. */
 export const NEWS_MAX = 2_000;
-/** What each node told last is in some answers, too. */
+/**
+ * Maximum size of a response's event list. Some responses contain the latest messages of every
+ * node.
+ */
 const EVENTS_MAX = 10_000;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-/** The name of a gateway, or something random. */
+/** A gateway name or a random identifier. */
 export const tokenSchema = Type.String({ minLength: 1, maxLength: 64 });
 
 export const questionSchema = Type.Object({
-  /** Random, so that no earlier answer fits this question. */
+  /** Random request id, which prevents an earlier response from being replayed for this query. */
   id: tokenSchema,
-  /** Who is asked. A district may have two gateways; the first question is for both. */
+  /**
+   * The gateway that must respond. A district may have two gateways; the first query omits this
+   * field and reaches both.
+   */
   gateway: Type.Optional(tokenSchema),
   about: Type.Enum([
-    /** Who answers, and whether it takes orders. */
+    /** Discovers a gateway and whether it accepts orders. */
     'gateway',
-    /** What the district has agreed on, and what its lamps follow. */
+    /** Fetches the district's replicated state and the current lamp statuses. */
     'state',
-    /** What happened after the event `after`. While that is nothing, the answer waits a moment. */
+    /** Fetches the events after sequence number `after`. Long-polls briefly if there are none. */
     'news',
-    /** What nodes say of themselves. */
+    /** Fetches the status messages of the nodes. */
     'nodes',
-    /** A number for one order. */
+    /** Requests a nonce for one order. */
     'number',
   ]),
   after: Type.Optional(count),
-  /** For `gateway`: whether the asker wants to order, and whether it can sign. */
+  /**
+   * For `gateway` queries: set if the client intends to send orders, and specifies whether it can
+   * sign them.
+   */
   orders: Type.Optional(Type.Enum(['signed', 'unsigned'])),
 });
 export type Question = Static<typeof questionSchema>;
 
-/** The messages of nodes that are passed on. */
+/** The types of node messages that the gateway relays. */
 export const RELAYED = [
   ...(['phases.tell', 'node.alarms', 'node.forecast'] as const),
   ...(['membership.announce', 'detector.beat'] as const),
@@ -51,7 +61,7 @@ export type RelayedMessage = Extract<Message, { type: (typeof RELAYED)[number] }
   readonly from: string;
   readonly group: string;
   readonly incarnation: number;
-  /** How long ago the gateway received it. In milliseconds. */
+  /** Time since the gateway received the message. */
   readonly agoMs: number;
 };
 
@@ -76,7 +86,7 @@ const entrySchema = Type.Union([
 export type RelayedEvent = RelayedMessage | Static<typeof entrySchema>;
 
 const newsFields = {
-  /** The number of the last event that the answer covers. */
+  /** Sequence number of the last event that the response covers. */
   last: count,
   leader: Type.Optional(nameSchema),
   events: Type.Array(Type.Unsafe<RelayedEvent>(Type.Union([messageSchema, entrySchema])), {
@@ -84,17 +94,17 @@ const newsFields = {
   }),
 };
 
-/** Whoever can publish there can answer anything, so everything received is checked. */
+/** Validators for responses. Any client with publish permission can send an arbitrary response. */
 export const answerChecks = {
   gateway: schemaCheck(
     Type.Object({
       gateway: tokenSchema,
-      /** Why it would not take orders of this asker. */
+      /** The reason why the gateway would reject this client's orders. */
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
     }),
   ),
   state: schemaCheck(Type.Object({ ...newsFields, state: Type.Unsafe<State>(stateSchema) })),
-  /** Events that the asker has missed are `lost` when there were too many. */
+  /** `isLost` is set if events that the client has not seen were evicted from the buffer. */
   news: schemaCheck(Type.Object({ ...newsFields, isLost: Type.Optional(Type.Literal(true)) })),
   nodes: schemaCheck(
     Type.Object({ messages: Type.Array(messageSchema, { maxItems: EVENTS_MAX }) }),
@@ -110,11 +120,11 @@ export type Answers = {
     : never;
 };
 
-/** Instead of any answer. */
+/** Validator for the error response, which can replace any other response. */
 export const refusalCheck = schemaCheck(
   Type.Object({
     refusal: Type.String({ maxLength: 100_000 }),
-    /** The same question may have another answer soon. */
+    /** True if the error is temporary and the client should retry. */
     isBusy: Type.Optional(Type.Literal(true)),
   }),
 );

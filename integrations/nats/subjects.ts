@@ -1,14 +1,14 @@
 /**
- * The subjects on which districts and centre meet in NATS, and the streams that keep what is sent
- * there. `*` stands for a district.
+ * The NATS subjects that districts and the control centre use, and the streams that store their
+ * messages. In a subject, `*` matches any district.
  *
- * Names of districts and intersections are free text, but dots, asterisks and spaces mean something
- * in a subject, so these characters are written as their codes.
+ * District and intersection names are free text, but dots, asterisks and spaces have a special
+ * meaning in subjects, so such characters are escaped as hexadecimal codes.
  */
 
 const ROOT = 'greenwave';
 
-/** A name as one token of a subject: other names give other tokens. */
+/** Escapes a name as a single subject token. Different names always produce different tokens. */
 export const tokenOf = (name: string): string =>
   [...new TextEncoder().encode(name)]
     .map((byte) => {
@@ -17,36 +17,38 @@ export const tokenOf = (name: string): string =>
     })
     .join('');
 
-/** The subjects of one district, by its token; `*` means all districts. */
+/** Returns the subjects of one district, given its token. Pass `*` to match all districts. */
 export const subjectsOf = (district: string) => {
   const of = (word: string) => `${ROOT}.${district}.${word}`;
   return {
     all: of('>'),
-    /** How the district is: every ten seconds, and at changes. */
+    /** The district's status, published every ten seconds and on every change. */
     summary: of('summary'),
-    /** Where its intersections and streets are. */
+    /** The positions of the district's intersections and streets. */
     map: of('map'),
-    /** What happened, each event on a subject of its own. */
+    /** The district's events, with one subject per event. */
     events: of('event.>'),
     event: (id: string) => of(`event.${tokenOf(id)}`),
-    /** The high-resolution logs, each intersection on a subject of its own. */
+    /** The high-resolution event logs, with one subject per intersection. */
     logs: of('log.>'),
     log: (intersection: string) => of(`log.${tokenOf(intersection)}`),
-    /** What the districts of a corridor tell each other. */
+    /** Messages between the districts of a corridor. */
     corridor: (name: string) => of(`corridor.${tokenOf(name)}`),
-    /** Vehicles on their way from this district to another one. */
+    /** Forecasts of vehicles travelling from this district to another. */
     platoons: (to: string) => of(`platoon.${tokenOf(to)}`),
-    /** Questions and commands of operators; the answers go to whoever asked. */
+    /** Operator queries (`ask`) and commands (`order`), using request-reply. */
     ask: of('ask'),
     order: of('order'),
-    /** Where the server beside the district sends what the centre fetches from its streams. */
+    /**
+     * Delivery subject on which the district's server sends stream messages to the control centre.
+     */
     fetched: of('fetched'),
   };
 };
 
 /**
- * The streams of a district, in the server beside it: `past` keeps events and logs until the centre
- * has them, `last` the last summary and map.
+ * Returns the stream names on a district's server. `past` buffers events and logs for the control
+ * centre, and `last` holds the latest summary and map.
  */
 export const streamsOf = (district: string) => ({
   past: `greenwave-${tokenOf(district)}`,
@@ -54,7 +56,7 @@ export const streamsOf = (district: string) => ({
 });
 
 /**
- * The streams of the centre, which fetch from those of all districts. No district can have a name
- * that gives one of these, in case that both are in one server.
+ * The control centre's streams, which source from the streams of all districts. No district name
+ * can produce these names, so the centre and a district can share a server.
  */
 export const centreStreams = { past: 'greenwave_centre', last: 'greenwave_centre_last' } as const;

@@ -1,6 +1,7 @@
 /**
- * Draws the city: each district as a frame with its streets and intersections. From afar, an
- * intersection is a dot in the colour of its condition; names come as soon as there is room.
+ * Draws the city map: each district as a frame that contains its streets and intersections. When
+ * zoomed out, an intersection is a dot coloured by its condition. Names appear once there is enough
+ * space.
  */
 import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
 import { frameOf, type Place } from '../../integrations/nats/centre/layout.ts';
@@ -26,21 +27,23 @@ export interface Box {
   readonly height: number;
 }
 
-/** The frame of a district on the pane. In pixels. */
+/** Returns a district's frame in canvas pixels. */
 export const boxOf = (map: DistrictMap, [dx, dy]: Place, { camera, size }: Scene): Box => {
   const { left, high, right, low } = frameOf(map);
   const { x, y } = toPane(camera, size, { x: left + dx, y: high + dy });
   return { x, y, width: (right - left) * camera.scale, height: (high - low) * camera.scale };
 };
 
-/** Names of intersections are written where streets are at least so long. In pixels. */
+/**
+ * Intersection names are drawn once the district's longest street is at least this long on screen.
+ */
 const NAMED_PX_MIN = 60;
 /**
- * Dots of a smaller radius are squares, and their streets one pixel wide. Without a graphics
- * processor, thousands of circles and wider lines take longer than a frame. In pixels.
+ * Dots below this radius are drawn as squares, with streets one pixel wide. Without a GPU, drawing
+ * thousands of circles and wide lines takes longer than one frame.
  */
 const ROUND_PX_MIN = 2.5;
-/** Where the name stands in its frame. */
+/** Position of the district's name within its frame. */
 const LABEL_PX = 16;
 const LABEL_X = 8;
 
@@ -61,7 +64,10 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
   }
 };
 
-/** All that is drawn of a district but its map. While that stays, the picture does. */
+/**
+ * Returns a redraw key that covers everything drawn for a district except its map. The canvas is
+ * reused while the key is unchanged.
+ */
 export const lookOf = (district: ShownDistrict): string => {
   const { name, condition, summary } = district;
   return JSON.stringify([name, condition, captionOf(district), summary && exceptionsOf(summary)]);
@@ -87,7 +93,7 @@ const drawFrame = (
   context.fill();
   context.lineWidth = isChosen ? 3 : district.condition === 'well' ? 1 : 2;
   context.strokeStyle = isChosen ? paint.accent : colourOf(district, paint);
-  // What is not known for certain has a broken line.
+  // A dashed outline marks a district whose status is stale.
   context.setLineDash(district.condition === 'silent' ? [5, 4] : []);
   context.stroke();
   context.setLineDash([]);
@@ -147,10 +153,10 @@ const drawStreets = (
   }
 };
 
-/** The colours of the intersections that do not work as planned. */
+/** Returns the colours of the intersections that are not in normal operation. */
 const coloursOf = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
   const colours = { urgent: paint.bad, trouble: paint.warn, well: paint.accent };
-  // The worst is written last, and stays.
+  // Reverse the order so that the worst condition is inserted last and takes precedence.
   return new Map(
     exceptionsOf(summary)
       .reverse()
@@ -160,7 +166,7 @@ const coloursOf = (summary: Summary, paint: Paint): ReadonlyMap<string, string> 
   );
 };
 
-/** The name, and at the bottom the plan or the age, as far as there is room. */
+/** Draws the district's name and, if there is space, its plan or status age at the bottom. */
 const drawLabel = (
   context: CanvasRenderingContext2D,
   { paint }: Scene,
@@ -180,7 +186,7 @@ const drawLabel = (
   context.fillText(shortened(context, captionOf(district), room), x + LABEL_X, y + height - 9);
 };
 
-/** A text without its middle, if it is too long: names often differ at their ends. */
+/** Truncates a text in the middle to fit a width, because names often differ only at the end. */
 const shortened = (context: CanvasRenderingContext2D, text: string, width: number): string => {
   const fits = (one: string) => context.measureText(one).width <= width;
   if (fits(text)) return text;

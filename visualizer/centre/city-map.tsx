@@ -1,4 +1,4 @@
-/** The map of the city with its buttons. The list beside it says the same as text. */
+/** The city map and its toolbar. The district list shows the same information as text. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Icon } from '../elements/icon.tsx';
 import type { CityModel } from './city-model.ts';
@@ -24,14 +24,14 @@ export const CityMap = ({ model }: { model: CityModel }) => {
       <canvas
         ref={canvas}
         tabIndex={0}
-        aria-label="Map of the city. Arrows move, plus and minus zoom, 0 fits, N and P choose a district."
+        aria-label="Map of the city. Arrow keys pan, plus and minus zoom, 0 fits the map, N and P select a district."
       />
       <div class="map-legend" aria-hidden="true">
         <ul>
-          <li class="lamp green">● as planned</li>
-          <li class="warn">● by order, or without a node</li>
+          <li class="lamp green">● normal operation</li>
+          <li class="warn">● operator order, or no node</li>
           <li class="bad">● flashing red after a fault</li>
-          <li>● not known: the district is silent</li>
+          <li>● unknown: district is unresponsive</li>
         </ul>
       </div>
       <div class="map-tools" role="toolbar" aria-label="Map">

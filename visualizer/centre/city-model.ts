@@ -1,6 +1,7 @@
 /**
- * What the page of the centre knows and shows: the districts, which one is chosen, and how the
- * connection is. A lost connection is opened again, and its first message has everything.
+ * The view model of the control centre's web UI: the districts, the selection and the connection
+ * status. The model reconnects after a lost connection, and the first message on each connection
+ * contains the full state.
  */
 import { batch, computed, signal } from '@preact/signals';
 import type { DistrictNews } from '../../integrations/nats/centre/city-state.ts';
@@ -15,9 +16,11 @@ import type { CentreMessage } from '../../integrations/nats/centre/page-messages
 import type { DistrictMap } from '../../integrations/nats/messages.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 
-/** How long until a lost connection is opened again. In milliseconds. */
 const AGAIN_MS = 1_000;
-/** How often the page changes: all ages do, so everything else waits for them. In milliseconds. */
+/**
+ * Refresh interval of the web UI. The displayed ages change at this rate, so other updates are
+ * batched with them.
+ */
 const SHOW_MS = 1_000;
 
 export interface ShownDistrict extends DistrictNews {
@@ -28,21 +31,21 @@ export interface ShownDistrict extends DistrictNews {
 export class CityModel {
   readonly districts = signal<ReadonlyMap<string, DistrictNews>>(new Map());
   readonly chosen = signal<string | undefined>(undefined);
-  /** Why the page may not show the present. */
+  /** The reason why the displayed state may be stale, if any. */
   readonly trouble = signal<string | undefined>('Connecting …');
   readonly refused = signal<CentreMessage['refused']>(undefined);
   readonly nowMs = signal(Date.now());
   readonly #given = signal<ReadonlyMap<string, Place>>(new Map());
   readonly #maps = signal<readonly DistrictMap[]>([]);
-  /** How far the clock of the centre is ahead of this browser's. */
+  /** The control centre's clock minus the browser's clock. */
   #aheadMs = 0;
-  /** What is known already, and shown with the next change. */
+  /** The latest received state, which is displayed at the next refresh. */
   #known = new Map<string, DistrictNews>();
 
-  /** Where each district stands. */
+  /** The offset of each district on the map. */
   readonly places = computed(() => layoutOf(this.#maps.value, this.#given.value));
 
-  /** All districts, the worst first. */
+  /** All districts, worst condition first. */
   readonly shown = computed((): readonly ShownDistrict[] =>
     [...this.districts.value.values()]
       .map((district) => ({
@@ -69,7 +72,7 @@ export class CityModel {
     });
   }
 
-  /** Chooses the next district in the order of the list, or the one before. */
+  /** Selects the next or previous district in the list. */
   chooseNext(step: 1 | -1): void {
     const names = this.shown.value.map(({ name }) => name);
     const place = names.indexOf(this.chosen.value ?? '');
@@ -85,7 +88,7 @@ export class CityModel {
       isFirst = false;
     });
     socket.addEventListener('close', ({ reason }) => {
-      this.trouble.value = reason === '' ? 'greenwave centre does not answer' : reason;
+      this.trouble.value = reason === '' ? 'Cannot connect to greenwave centre' : reason;
       setTimeout(() => this.#connect(), AGAIN_MS);
     });
   }

@@ -1,4 +1,4 @@
-/** Ages and moments as the page of the centre writes them. */
+/** Formats ages and timestamps for the control centre's web UI. */
 
 const UNITS = [
   [86_400, 'days'],
@@ -6,14 +6,14 @@ const UNITS = [
   [60, 'min'],
 ] as const;
 
-/** `12 s`, `5 min`, `3 h` or `2 days`. */
+/** Formats an age, such as `12 s`, `5 min`, `3 h` or `2 days`. */
 export const ageText = (ms: number): string => {
   const seconds = Math.round(ms / 1000);
   const unit = UNITS.find(([length]) => seconds >= 2 * length);
   return unit ? `${Math.floor(seconds / unit[0])} ${unit[1]}` : `${seconds} s`;
 };
 
-/** The local time of day, with the date on another day. */
+/** Formats a timestamp as local time, and includes the date if it is not today. */
 export const momentText = (ms: number, nowMs: number): string => {
   const [date, now] = [new Date(ms), new Date(nowMs)];
   const time = date.toLocaleTimeString('en-GB');

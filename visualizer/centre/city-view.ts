@@ -1,4 +1,4 @@
-/** The open map of the city: its camera, its pointer and key events, and its frames. */
+/** Controls the city map's canvas: the camera, pointer and keyboard input, and redrawing. */
 import { computed, effect } from '@preact/signals';
 import { frameOf } from '../../integrations/nats/centre/layout.ts';
 import { Gestures } from '../elements/gestures.ts';
@@ -17,7 +17,10 @@ export class CityView {
   #camera: Camera = { at: { x: 0, y: 0 }, scale: 1 };
   #size: Size = { width: 1, height: 1 };
   #paint: Paint;
-  /** The map fits the city, or the chosen district, until the user moves it. */
+  /**
+   * True while the map automatically fits the city or the selected district. Panning or zooming
+   * clears this flag.
+   */
   #isFitted = true;
   #frame = 0;
 
@@ -33,7 +36,7 @@ export class CityView {
         this.fit();
       }),
       effect(() => {
-        // Reading the signals subscribes to them.
+        // Reading the Preact signals subscribes this effect to them.
         void [looks.value, model.places.value];
         this.#redraw();
       }),
@@ -96,7 +99,7 @@ export class CityView {
     this.#size = { width: Math.max(1, width), height: Math.max(1, height) };
     this.#canvas.width = Math.round(width * devicePixelRatio);
     this.#canvas.height = Math.round(height * devicePixelRatio);
-    // Resizing clears a canvas.
+    // Resizing clears the canvas, so redraw immediately.
     cancelAnimationFrame(this.#frame);
     this.#draw();
   }
@@ -107,7 +110,7 @@ export class CityView {
     this.#redraw();
   }
 
-  /** Draws with the next frame, however much changes until then. */
+  /** Schedules a redraw. All changes before the next animation frame are drawn together. */
   #redraw(): void {
     cancelAnimationFrame(this.#frame);
     this.#frame = requestAnimationFrame(() => this.#draw());
@@ -134,7 +137,7 @@ export class CityView {
     };
   }
 
-  /** The corners of the chosen district, or of all. */
+  /** Returns the corners of the selected district, or of all districts if none is selected. */
   #corners(): Vector[] {
     const { shown, places, chosen } = this.#model;
     const all = shown.value.filter(({ map }) => map);

@@ -1,24 +1,27 @@
-/** All districts, the worst first: how each is, how old that is, and which plan runs there. */
+/**
+ * Lists all districts, worst condition first, with each district's condition, status age and active
+ * plan.
+ */
 import { type Condition, troublesOf } from '../../integrations/nats/centre/condition.ts';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { ageText } from './city-text.ts';
 
-/** A sign beside the word, so that nobody needs the colour. */
-export const WORDS: Record<Condition, readonly [sign: string, word: string]> = {
+/** The symbol and label of each condition, so that colour is not the only indicator. */
+export const WORDS: Record<Condition, readonly [symbol: string, label: string]> = {
   urgent: ['✕', 'urgent'],
-  trouble: ['!', 'trouble'],
-  silent: ['…', 'silent'],
-  well: ['✓', 'well'],
+  trouble: ['!', 'warning'],
+  silent: ['…', 'unresponsive'],
+  well: ['✓', 'normal'],
 };
 
 export const DistrictList = ({ model }: { model: CityModel }) => (
   <div class="scrolled district-list">
     <table>
-      <caption class="unseen">Districts, the worst first</caption>
+      <caption class="unseen">Districts, worst condition first</caption>
       <thead>
         <tr>
           <th scope="col">District</th>
-          <th scope="col">State</th>
+          <th scope="col">Status</th>
           <th scope="col" class="number">
             Age
           </th>
@@ -32,7 +35,7 @@ export const DistrictList = ({ model }: { model: CityModel }) => (
       </tbody>
     </table>
     {model.shown.value.length === 0 && (
-      <p class="empty">No district yet. Each needs a gateway: greenwave city.</p>
+      <p class="empty">No districts yet. Start a gateway for each district with greenwave city.</p>
     )}
   </div>
 );

@@ -1,4 +1,6 @@
-/** One district: its leader and plan, what is wrong, what has happened, and its intersections. */
+/**
+ * The detail panel of one district: its leader, plan, problems, recent events and intersections.
+ */
 import { useEffect, useRef } from 'preact/hooks';
 import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
 import type { Happening } from '../../integrations/nats/centre/happenings.ts';
@@ -17,7 +19,7 @@ interface Props {
 export const DistrictPanel = ({ model, district }: Props) => {
   const { name, summary, map, happenings = [] } = district;
   const heading = useRef<HTMLHeadingElement>(null);
-  // Whoever chose it by key or by ear goes on reading here.
+  // Move the focus to the heading, so that keyboard and screen reader users continue in the panel.
   useEffect(() => heading.current?.focus(), [name]);
   const nowMs = model.nowMs.value;
   return (
@@ -49,8 +51,8 @@ export const DistrictPanel = ({ model, district }: Props) => {
 
 const Facts = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 'district'>) => {
   const [sign, word] = WORDS[condition];
-  const age = seenMs === undefined ? 'never heard' : `${ageText(ageMs)} ago`;
-  const facts: [string, string][] = [['Last heard', age]];
+  const age = seenMs === undefined ? 'never' : `${ageText(ageMs)} ago`;
+  const facts: [string, string][] = [['Last update', age]];
   if (summary) {
     const { leader, term, nodes, present, intersections, plan, orders, commit } = summary;
     facts.push(
@@ -65,7 +67,7 @@ const Facts = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 
   return (
     <dl class="facts">
       <div>
-        <dt>State</dt>
+        <dt>Status</dt>
         <dd class={`condition ${condition}`}>
           <span aria-hidden="true">{sign}</span> {word}
         </dd>
@@ -84,8 +86,8 @@ const Exceptions = ({ summary }: { summary: Summary }) => {
   const exceptions = exceptionsOf(summary);
   if (exceptions.length === 0) return null;
   return (
-    <section aria-label="Not as planned">
-      <h3>Not as planned</h3>
+    <section aria-label="Not in normal operation">
+      <h3>Not in normal operation</h3>
       <dl>
         {exceptions.map(({ text, condition, intersections }) => (
           <div key={text}>
@@ -103,14 +105,16 @@ const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
   if (rows.length === 0) return null;
   const more = summary.alarmCount - summary.alarms.length;
   return (
-    <section aria-label="Standing alarms">
-      <h3>Standing alarms</h3>
+    <section aria-label="Active alarms">
+      <h3>Active alarms</h3>
       <ul class="moments">
         {rows.map((row) => (
           <li key={row.alarm + alarmText(row)}>
             <time>{momentText(row.sinceMs, nowMs)}</time>
             <span class={isUrgent(row.alarm) ? 'bad' : 'warn'}>{alarmText(row)}</span>{' '}
-            <span class="faint">{row.by === undefined ? row.reason : `${row.by} sees to it`}</span>
+            <span class="faint">
+              {row.by === undefined ? row.reason : `acknowledged by ${row.by}`}
+            </span>
           </li>
         ))}
       </ul>
@@ -121,11 +125,11 @@ const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
 
 const KINDS: Record<Happening['kind'], string> = {
   raised: 'Alarm',
-  ended: 'Alarm over',
+  ended: 'Alarm cleared',
   led: 'New leader',
-  agreed: 'Agreed',
-  unwatched: 'Not watched',
-  logMissing: 'Missing',
+  agreed: 'Committed',
+  unwatched: 'Monitoring gap',
+  logMissing: 'Log gap',
 };
 
 const Happenings = ({ happenings, nowMs }: { happenings: readonly Happening[]; nowMs: number }) => (

@@ -1,5 +1,6 @@
 /**
- * The page of the centre: all districts of a city on a map and in a list, and one of them in detail.
+ * Entry point of the control centre's web UI: a map and a list of all districts, and a detail panel
+ * for the selected district.
  */
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -21,7 +22,7 @@ const Page = ({ model }: { model: CityModel }) => {
       <TopBar model={model} />
       {trouble !== undefined && (
         <p class="link-line" role="alert">
-          {trouble} The page shows the last known state.
+          {trouble} (showing the last known state)
         </p>
       )}
       <main>
@@ -53,19 +54,19 @@ const TopBar = ({ model }: { model: CityModel }) => {
         <span>{shown.length} districts</span>
         <span>{sum} intersections</span>
         {count('urgent') > 0 && <span class="bad">{count('urgent')} urgent</span>}
-        {count('trouble') > 0 && <span class="warn">{count('trouble')} in trouble</span>}
-        {count('silent') > 0 && <span class="warn">{count('silent')} silent</span>}
+        {count('trouble') > 0 && <span class="warn">{count('trouble')} with warnings</span>}
+        {count('silent') > 0 && <span class="warn">{count('silent')} unresponsive</span>}
         {refused && (
           <span class="warn" title={refused.last}>
-            {refused.count} messages refused
+            {refused.count} messages rejected
           </span>
         )}
       </p>
       <span class="room" />
       <button
         type="button"
-        title={`Colours: ${theme.value}`}
-        aria-label={`Colours: ${theme.value}`}
+        title={`Colour theme: ${theme.value}`}
+        aria-label={`Colour theme: ${theme.value}`}
         onClick={turnTheme}
       >
         <Icon name={theme.value} />

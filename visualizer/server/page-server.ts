@@ -1,10 +1,10 @@
 /**
- * Serves the page and streams a live district to it, on this host alone.
+ * Serves the web UI on the loopback interface and streams a live district to it.
  *
- * Any web page can send requests to 127.0.0.1. So the server checks the host that a request names
- * and the origin that it comes from, accepts only small messages of one form, and requires a token
- * for each action. The token stands behind the `#` of the address, which browsers send to no
- * server. The page's content security policy allows no scripts but its own.
+ * Any website can make a browser send requests to 127.0.0.1. The server therefore checks the Host
+ * and Origin headers, accepts only small messages with a fixed schema, and requires a token for
+ * each action. The token is in the URL fragment, which browsers never send to a server. The content
+ * security policy allows only the web UI's own scripts.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -25,26 +25,26 @@ import {
 import { PAGE_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
 const HOST = '127.0.0.1';
-/** The first port that is tried when none is given. */
+/** The first port to try if none is specified. */
 export const PAGE_PORT = 8642;
-/** How many ports are tried in turn, because several districts may run on a host. */
+/** Number of consecutive ports to try, because several districts may run on one host. */
 const PORTS_TRIED = 20;
-/** Enough for sixteen pages, each with its stream and a few requests. */
+/** Enough connections for 16 clients, each with a WebSocket and a few HTTP requests. */
 const CONNECTIONS_MAX = 128;
 
 export interface PageServer {
-  /** The address of the page. The token stands behind `#`, a part that browsers do not send. */
+  /** The URL of the web UI. The token is in the fragment, which browsers do not send to servers. */
   readonly url: string;
   close(): void;
 }
 
-/** A secret of one run, which permits actions. */
+/** Generates the secret token that authorises actions during one run. */
 export const newToken = (): string => randomBytes(18).toString('base64url');
 
-/** What is served beside the page: given a path, answers the request if the path is one of its own. */
+/** Handler for additional routes. Responds and returns true if it handles the path. */
 export type AnswerBeside = (path: string, response: ServerResponse) => boolean;
 
-/** What pages get over their WebSockets. */
+/** The source of the messages that clients receive over their WebSockets. */
 interface Stream {
   join(page: WebSocket): void;
   close(): void;
@@ -52,27 +52,33 @@ interface Stream {
 
 interface Serving {
   readonly port?: number | undefined;
-  /** The file of the page. */
+  /** The HTML file to serve at `/`. */
   readonly index?: string;
   readonly token?: string;
   readonly beside?: AnswerBeside;
 }
 
-/** Without `port`, the first free one is taken. Throws an `OperatorError` when there is none. */
+/**
+ * Starts the web UI's server. Without `port`, uses the first free port. Throws `OperatorError` if
+ * no port is available or the web UI has not been built.
+ */
 export const servePage = async (
   stream: Stream,
   { port, token, beside, index }: Serving,
 ): Promise<PageServer> => {
   const files = pageFiles(index);
-  if (!files) throw new OperatorError('the page is not built: npm run build:page');
+  if (!files) throw new OperatorError('the web UI has not been built: run npm run build:page');
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
   const first = port ?? PAGE_PORT;
   const tries = port === undefined ? PORTS_TRIED : 1;
   const at = await listenFrom(server, HOST, { first, tries });
   if (at === undefined) {
-    const which = tries === 1 ? `port ${first} is taken` : `ports from ${first} are taken`;
-    throw new OperatorError(`the page cannot be served: ${which}; name another by --page-port`);
+    const which =
+      tries === 1 ? `port ${first} is in use` : `all ports tried from ${first} upwards are in use`;
+    throw new OperatorError(
+      `cannot serve the web UI: ${which}; specify another port with --page-port`,
+    );
   }
   const hosts = [`${HOST}:${at}`, `localhost:${at}`];
   server.on('request', (request, response) => answer({ request, response, files, hosts, beside }));
@@ -104,14 +110,14 @@ export const servePage = async (
 export interface Wanted {
   readonly page: boolean;
   readonly pagePort?: number;
-  /** The journal is printed, so no other line may appear on standard output. */
+  /** True if the journal is printed to standard output, which must then contain no other lines. */
   readonly json?: true;
   readonly token: string;
   readonly print: (text: string) => void;
   readonly beside?: AnswerBeside;
 }
 
-/** With `--json` there is a page only when its port is given. */
+/** True if the web UI should be served. With `--json`, it is served only if a port is specified. */
 export const isPageWanted = ({
   page,
   pagePort,
@@ -120,8 +126,8 @@ export const isPageWanted = ({
   page && (json !== true || pagePort !== undefined);
 
 /**
- * Serves the page and prints its address. Without a page the run goes on, unless a port was asked
- * for.
+ * Serves the web UI, if enabled, and prints its URL. If the server cannot start, the run continues
+ * without it, unless a port was specified.
  */
 export const offerPage = async (
   stream: Stream,
@@ -132,24 +138,24 @@ export const offerPage = async (
   const say = json ? (text: string) => void process.stderr.write(`${text}\n`) : print;
   try {
     const server = await servePage(stream, { port, token, ...(beside && { beside }) });
-    say(`The page: ${server.url}`);
+    say(`Web UI: ${server.url}`);
     return server;
   } catch (error) {
     if (port !== undefined || !(error instanceof OperatorError)) throw error;
-    say(`There is no page: ${error.message}`);
+    say(`Web UI not available: ${error.message}`);
     return undefined;
   }
 };
 
-/** Why a WebSocket is rejected, if it is. */
+/** Returns the reason for rejecting a WebSocket upgrade, or undefined if it is allowed. */
 const strangeness = (
   { url, headers: { host = '', origin } }: IncomingMessage,
   hosts: readonly string[],
 ): string | undefined => {
   if (url !== STREAM_PATH) return `the stream is at ${STREAM_PATH}`;
-  if (!hosts.includes(host)) return 'asked for by another name';
-  // Programs other than browsers send no origin, and could send any.
-  if (origin !== undefined && origin !== `http://${host}`) return 'from a page of another site';
+  if (!hosts.includes(host)) return 'unexpected Host header';
+  // Allow a missing Origin header: non-browser clients send none, and could forge any value.
+  if (origin !== undefined && origin !== `http://${host}`) return 'cross-origin request';
   return undefined;
 };
 
@@ -204,7 +210,7 @@ const headersOf = ({ type, isFixed }: PageFile, host: string) => ({
 export interface PageFile {
   readonly type: string;
   readonly body: Buffer;
-  /** The file's name contains a hash of its content, so browsers may cache it forever. */
+  /** True if the file name contains a content hash, so browsers may cache the file indefinitely. */
   readonly isFixed: boolean;
 }
 
@@ -219,8 +225,9 @@ const TYPES: Record<string, string> = {
 const folder = installed('dist/page');
 
 /**
- * The built pages by path, with `/` for the one that is asked for. They are read once, and nothing
- * else can be served, whatever a path says. Undefined when the page was not built.
+ * Loads the built web UI files, keyed by URL path, with `page` served at `/`. The files are read
+ * once, and no request path can reach any other file. Returns undefined if the web UI has not been
+ * built.
  */
 export const pageFiles = (page = 'index.html'): ReadonlyMap<string, PageFile> | undefined => {
   if (!existsSync(join(folder, page))) return undefined;
@@ -237,7 +244,7 @@ export const pageFiles = (page = 'index.html'): ReadonlyMap<string, PageFile> | 
   return files;
 };
 
-/** Marks the page as served with a live district. */
+/** Sets the meta tag that switches the web UI to live mode. */
 const live = (index: Buffer): Buffer =>
   Buffer.from(
     String(index).replace('name="greenwave" content="city"', 'name="greenwave" content="live"'),

@@ -1,11 +1,11 @@
 /**
- * Streams the journal of a live district to pages. `greenwave up` reads its nodes' journals from
- * their standard output anyway, so a page costs the nodes nothing. A bounded part of the journal is
- * kept for pages that connect late. Lines are sent in batches, and a page that does not keep up is
+ * Streams the journal of a live district to web UI clients. `greenwave up` already reads the nodes'
+ * journals from their standard output, so a client adds no load to the nodes. A bounded history is
+ * retained for clients that connect later. Lines are sent in batches, and slow clients are
  * disconnected.
  *
- * Not taken: a port at each node, which every node would have to protect; journals that are
- * switched on when a page opens, which would lack everything before.
+ * Rejected alternatives: a port on each node, which every node would have to secure; and enabling
+ * the journals only when a client connects, which would omit all earlier history.
  */
 import { timingSafeEqual } from 'node:crypto';
 import type { RawData, WebSocket } from 'ws';
@@ -20,21 +20,21 @@ import { History } from '../model/history.ts';
 import type { PageMessage, ServerMessage } from '../model/stream-messages.ts';
 
 /**
- * How many lines are kept for pages that connect late: about 15 MB, some minutes of a small
+ * Number of lines retained for clients that connect later: about 15 MB, or a few minutes of a small
  * district.
  */
 const LINES_MAX = 60_000;
-/** The shortest time between two batches. In milliseconds. */
+/** Minimum interval between two batches. */
 const BATCH_MS = 40;
-/** Lines of one message. */
+/** Maximum number of journal lines per message. */
 const BATCH_LINES = 2_000;
-/** How many actions a page may send a second. */
+/** Maximum number of actions that a client may send per second. */
 const ACTIONS_PER_SECOND_MAX = 10;
 
 export interface Doing {
   readonly token: string;
   readonly can: readonly ActionKind[];
-  /** Performs an action, or throws an error that says why not. */
+  /** Performs an action. Throws an error with the reason if the action fails. */
   readonly act: (action: Action) => void | Promise<void>;
 }
 
@@ -59,14 +59,17 @@ export class PageStream {
   #waiting: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  /** `doing`: what pages may do, or the reason why they may do nothing. */
+  /**
+   * `control` specifies the actions that clients may perform, or the reason why the stream is
+   * read-only.
+   */
   constructor(district: District, doing: Doing | string) {
     const opening = { name: district.name, streets: streetsOf(district) };
     this.#history = new History(opening, { linesMax: LINES_MAX });
     this.#doing = doing;
   }
 
-  /** How many pages are connected. */
+  /** Number of connected clients. */
   get pages(): number {
     return this.#pages.size;
   }
@@ -78,10 +81,10 @@ export class PageStream {
     this.#timer ??= setTimeout(this.#flush, BATCH_MS);
   }
 
-  /** Sends a page everything that is kept, and from then on every new line. */
+  /** Adds a client. Sends it the retained history, and then every new line. */
   join(page: WebSocket): void {
     if (!this.#pages.admits(page)) return;
-    // Lines that wait for the other pages are in the history already.
+    // Flush first: the history already includes the lines queued for the other clients.
     this.#flush();
     const { lines = [], ...opening } = this.#history.opening();
     const doing = this.#doing;
@@ -125,7 +128,7 @@ export class PageStream {
   async #hear(page: WebSocket, data: RawData, isBinary: boolean): Promise<void> {
     const word = isBinary ? undefined : readPageMessage(String(data));
     if (!word) {
-      page.close(BROKEN_RULE, 'not a action');
+      page.close(BROKEN_RULE, 'not a valid action');
       return;
     }
     const problem = await this.#problemOf(word);
@@ -133,12 +136,16 @@ export class PageStream {
     this.#send(page, { kind: 'acted', ticket, ...(problem !== undefined && { problem }) });
   }
 
-  /** Performs the action that a page asked for. Returns why not, if it was not performed. */
+  /**
+   * Performs the action that a client requested. Returns an error message if it was not performed.
+   */
   async #problemOf({ token, action }: PageMessage): Promise<string | undefined> {
     const doing = this.#doing;
     if (typeof doing === 'string') return doing;
-    if (!isToken(token, doing.token)) return 'the token that greenwave up printed is missing';
-    if (!doing.can.includes(action.kind)) return `${action.kind} cannot be done to real processes`;
+    if (!isToken(token, doing.token))
+      return 'missing or invalid token: open the URL that greenwave up printed';
+    if (!doing.can.includes(action.kind))
+      return `${action.kind} is not supported for real processes`;
     try {
       await doing.act(action);
       return undefined;

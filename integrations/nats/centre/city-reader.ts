@@ -1,10 +1,11 @@
 /**
- * Reads what all districts tell. Summaries come directly, and say which districts there are and where
- * their streams are. Two streams of the centre's own server fetch from those, so that nothing is
- * lost while a link is cut, and while this program does not run.
+ * Reads the messages of all districts for the control centre. Summaries arrive through a core NATS
+ * subscription, and identify the districts and the JetStream domains of their streams. Two streams
+ * on the centre's own server source from the districts' streams, so no message is lost while a link
+ * is down or this process is not running.
  *
- * This program fetches from its server in turn: a server sends whole streams to nobody who is slow,
- * but cuts them off.
+ * This process reads the centre's streams with pull consumers, because a NATS server disconnects a
+ * slow consumer instead of pushing a whole stream to it.
  */
 import {
   DeliverPolicy,
@@ -20,30 +21,32 @@ import type { NatsConnection } from '@nats-io/transport-node';
 import { centreStreams, streamsOf, subjectsOf, tokenOf } from '../subjects.ts';
 import type { CityState, DistrictNews } from './city-state.ts';
 
-/** The pause after a failure. In milliseconds. */
 const AGAIN_MS = 2_000;
-/** Districts that appear together are added together. In milliseconds. */
+/** Districts discovered within this interval are added to the stream sources in one update. */
 const GATHER_MS = 500;
 const REQUEST_MS_MAX = 10_000;
-/** How long events and logs are kept. In nanoseconds. */
+/** Retention period of events and logs. */
 const KEPT_NS = 14 * 24 * 3_600 * 1e9;
-/** How many messages are fetched at once. A part of a log may have 300 kB. */
+/** Number of messages fetched per batch. Log batches are smaller because a chunk can be 300 kB. */
 const BATCH = 500;
 const LOGS_BATCH = 50;
-/** The server's code for a stream that is not there. */
+/** JetStream error code for "stream not found". */
 const UNKNOWN = 10_059;
-/** A domain that can stand in a subject. */
+/** Matches JetStream domain names that are safe to use in a subject. */
 const DOMAIN = /^[\w-]+$/;
 
 interface ReaderOptions {
   readonly connection: NatsConnection;
   readonly state: CityState;
-  /** How much the server may keep of events and logs. In bytes. */
+  /** Size limit of the server's stream of events and logs. */
   readonly keptBytesMax: number;
-  /** `isPast`: the streams had it before this program started. */
+  /**
+   * Called for each district update. `isPast` is true if the message was stored before this process
+   * started.
+   */
   readonly onNews: (news: DistrictNews, isPast: boolean) => void;
   readonly onRefused: (district: string, reason: string) => void;
-  /** Is told of trouble, and with undefined of its end. */
+  /** Called with an error message when the server fails, and with undefined when it recovers. */
   readonly tell: (trouble: string | undefined) => void;
 }
 
@@ -57,10 +60,12 @@ interface Fetching {
 export class CityReader {
   readonly #options: ReaderOptions;
   readonly #client: JetStreamClient;
-  /** The domains of the districts by their tokens; undefined where it is that of the centre. */
+  /**
+   * JetStream domain of each district, by subject token. Undefined means the centre's own domain.
+   */
   readonly #domains = new Map<string, string | undefined>();
   #ownDomain: string | undefined;
-  /** The last message that the stream of events had when this program started. */
+  /** Sequence number of the last message in the event stream when this process started. */
   #pastSeq = 0;
   #gathering: NodeJS.Timeout | undefined;
   #trouble: string | undefined;
@@ -72,7 +77,7 @@ export class CityReader {
     this.#client = jetstream(options.connection, { timeout: REQUEST_MS_MAX });
   }
 
-  /** Resolves when the server has answered, however long that takes. */
+  /** Starts reading. Retries without a timeout, and resolves once the server has responded. */
   async open(): Promise<void> {
     void this.#watchLink();
     await this.#untilDone(async () => {
@@ -88,14 +93,17 @@ export class CityReader {
     });
   }
 
-  /** Called when the streams are there: a stream that fetches from nowhere cannot be. */
+  /**
+   * Starts the consumers. Called only after the centre's streams have been created, which requires
+   * at least one source district.
+   */
   #fetchAll(): void {
     if (this.#isFetching) return;
     this.#isFetching = true;
     const { events, logs } = subjectsOf('*');
     const { past, last } = centreStreams;
     const all = DeliverPolicy.All;
-    // Of what an earlier run has left, the ends of the logs are enough.
+    // If the stream has data from a previous run, only the last chunk of each log is needed.
     const latest = this.#pastSeq === 0 ? all : DeliverPolicy.LastPerSubject;
     void this.#fetch({ stream: last, subjects: 'greenwave.>', from: all, batch: BATCH });
     void this.#fetch({ stream: past, subjects: events, from: all, batch: BATCH });
@@ -107,7 +115,7 @@ export class CityReader {
     clearTimeout(this.#gathering);
   }
 
-  /** Learns what an earlier run has left: from which districts the streams fetch. */
+  /** Loads the source districts that a previous run configured on the centre's streams. */
   async #readSources(manager: JetStreamManager): Promise<void> {
     this.#pastSeq = (await infoOf(manager, centreStreams.past))?.state.last_seq ?? 0;
     const info = await infoOf(manager, centreStreams.last);
@@ -118,7 +126,7 @@ export class CityReader {
     }
   }
 
-  /** Passes on everything in a stream, and what comes later. */
+  /** Consumes a stream: first the stored messages, then new messages as they arrive. */
   async #fetch({ stream, subjects, from, batch }: Fetching): Promise<void> {
     let next: { deliver_policy: DeliverPolicy; opt_start_seq?: number } = { deliver_policy: from };
     while (!this.#isClosed) {
@@ -130,7 +138,8 @@ export class CityReader {
           const opt_start_seq = message.seq + 1;
           next = { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq };
         }
-        if (!this.#isClosed) throw new Error(`nothing more comes from the stream ${stream}`);
+        if (!this.#isClosed)
+          throw new Error(`the consumer of stream ${stream} stopped unexpectedly`);
       });
     }
   }
@@ -144,7 +153,7 @@ export class CityReader {
     if (summary) this.#fetchFrom(tokenOf(summary.district), summary.domain);
   }
 
-  /** Lets the streams of the centre fetch from those of a district, too. */
+  /** Adds a district's streams as sources of the centre's streams. */
   #fetchFrom(token: string, domain = this.#ownDomain): void {
     const isKnown = domain === undefined || DOMAIN.test(domain);
     const other = domain === this.#ownDomain ? undefined : domain;
@@ -174,12 +183,12 @@ export class CityReader {
 
   async #watchLink(): Promise<void> {
     for await (const { type } of this.#options.connection.status()) {
-      if (type === 'disconnect') this.#tell(new Error('it is not reached'));
+      if (type === 'disconnect') this.#tell(new Error('connection lost'));
       if (type === 'reconnect') this.#tell();
     }
   }
 
-  /** Repeats what fails, as long as this is open. */
+  /** Retries an operation until it succeeds or the reader is closed. */
   async #untilDone(act: () => Promise<void>): Promise<void> {
     while (!this.#isClosed) {
       try {
@@ -201,7 +210,7 @@ export class CityReader {
   }
 }
 
-/** Undefined if the server has no such stream. */
+/** Returns information about a stream, or undefined if the stream does not exist. */
 const infoOf = async (
   manager: JetStreamManager,
   stream: string,
@@ -215,7 +224,8 @@ const infoOf = async (
 };
 
 /**
- * A district may write to its streams what it likes, but only what is on its own subjects is fetched.
+ * Builds the source configuration for a district's stream. A district can write anything to its own
+ * streams, so the filter accepts only that district's subjects.
  */
 const sourceOf = (
   kind: 'past' | 'last',
@@ -230,7 +240,10 @@ const sourceOf = (
   };
 };
 
-/** The server writes from which stream it has fetched a message. */
+/**
+ * Extracts a message's subject, data and source stream. The server records the source stream in the
+ * `Nats-Stream-Source` header.
+ */
 const contentOf = ({ subject, data, headers }: JsMsg) => ({
   subject,
   data,

@@ -1,23 +1,24 @@
 /**
- * What the centre knows of all districts: the last state of each, and what has happened there. It is
- * made from messages alone, which may come twice, late, or directly and from a stream.
+ * The control centre's state of all districts: the latest status of each district and its recent
+ * events. The state is built only from messages, which may be duplicated or delayed, and may arrive
+ * both directly and through a stream.
  *
- * Nothing here reads a clock. How old a state is follows from `seenMs`: the time of its arrival if
- * it came directly, and otherwise the time that its sender gave it, because a stored message may
- * have waited for days.
+ * This module reads no clock. The age of a status is derived from `seenMs`. For a message that
+ * arrived directly, that is the arrival time. For a message from a stream it is the sender's
+ * timestamp, because the message may have been stored for days.
  */
 import { INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
 import type { CityEvent, DistrictMap, LogPart, Summary } from '../messages.ts';
 import { type Happening, withHappening } from './happenings.ts';
 import { receive } from './reception.ts';
 
-/** More districts than these are refused. */
+/** Maximum number of districts. Messages from additional districts are rejected. */
 export const DISTRICTS_MAX = 1_000;
 
-/** What is new about a district, and at first everything. */
+/** The changed fields of a district's state. The first update for a client contains all fields. */
 export interface DistrictNews {
   readonly name: string;
-  /** When the district was like this, by the clock of the centre. */
+  /** Time at which the summary was current, on the control centre's clock. */
   readonly seenMs?: number;
   readonly summary?: Summary;
   readonly map?: DistrictMap;
@@ -27,9 +28,9 @@ export interface DistrictNews {
 export interface Delivery {
   readonly subject: string;
   readonly data: Uint8Array;
-  /** The stream of the district that it was fetched from; undefined if it came directly. */
+  /** The district stream that the message was sourced from. Undefined if it arrived directly. */
   readonly origin?: string | undefined;
-  /** The time at the centre. */
+  /** Current time on the control centre's clock. */
   readonly nowMs: number;
 }
 
@@ -42,7 +43,7 @@ interface District {
   summary?: Summary;
   map?: DistrictMap;
   happenings: readonly Happening[];
-  /** How far the log of each intersection has come. */
+  /** End time of the received event log, by intersection. */
   readonly logEnds: Map<string, number>;
 }
 
@@ -50,24 +51,24 @@ export class CityState {
   readonly #districts = new Map<string, District>();
   #refused = 0;
 
-  /** How many messages were refused. */
+  /** Number of rejected messages. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Everything that is known, as news for whoever knows nothing yet. */
+  /** The full state of every district, as initial updates for a new client. */
   get districts(): DistrictNews[] {
     return [...this.#districts].map(([name, { logEnds: _, ...known }]) => ({ name, ...known }));
   }
 
-  /** Undefined if the message says nothing new. */
+  /** Validates a message and applies it to the state. Returns undefined if nothing changed. */
   hear(delivery: Delivery): Heard | undefined {
     const received = receive(delivery);
     if (received.kind === 'refused') return this.#refuse(received);
     const { district: name } = received.message;
     const district = this.#district(name);
     if (!district) {
-      const reason = `one district more than ${DISTRICTS_MAX}`;
+      const reason = `too many districts (the limit is ${DISTRICTS_MAX})`;
       return this.#refuse({ kind: 'refused', district: name, reason });
     }
     const news = newsOf(district, received, delivery);
@@ -99,7 +100,7 @@ const newsOf = (
     case 'summary': {
       const { message: summary } = received;
       const isDirect = origin === undefined;
-      // The stream has every summary that came directly, too.
+      // The stream also delivers summaries that already arrived directly; skip those.
       if (!isDirect && district.summary && summary.atMs <= district.summary.atMs) return undefined;
       const seenMs = isDirect ? nowMs : Math.min(summary.atMs, nowMs);
       Object.assign(district, { summary, seenMs });
@@ -132,20 +133,20 @@ const happened = (district: District, one: Happening): News | undefined => {
 
 const happeningOf = ({ district: _, gateway, ...event }: CityEvent): Happening => event;
 
-/** What is missing between the last part of a log and this one. */
+/** Detects a gap between the previous chunk of an event log and this chunk. */
 const missingBefore = (
   { logEnds }: District,
   { intersection, fromMs, untilMs, lostMs = 0 }: LogPart,
 ): Happening | undefined => {
   const endMs = logEnds.get(intersection) ?? fromMs - lostMs;
-  // Only whoever invents names has more.
+  // Only a sender that invents intersection ids can exceed this limit.
   if (logEnds.size >= INTERSECTIONS_MAX && !logEnds.has(intersection)) return undefined;
   logEnds.set(intersection, Math.max(endMs, untilMs));
   if (fromMs <= endMs) return undefined;
   return {
     id: `log ${intersection} ${endMs}`,
     kind: 'logMissing',
-    text: `the log of ${intersection} is missing`,
+    text: `part of the event log of ${intersection} is missing`,
     atMs: fromMs,
     sinceMs: endMs,
   };

@@ -1,6 +1,6 @@
 /**
- * Streams what the centre knows to its pages: everything when a page opens, and then what is new, a
- * few times a second. A page has nothing to say.
+ * Streams the control centre's state to web UI clients: the full state when a client connects, then
+ * batched updates a few times per second. Clients must not send messages.
  */
 import type { WebSocket } from 'ws';
 import { BROKEN_RULE, ConnectedPages } from '../../../runtime/http/connected-pages.ts';
@@ -8,7 +8,7 @@ import type { CityState, DistrictNews } from './city-state.ts';
 import type { Place } from './layout.ts';
 import type { CentreMessage } from './page-messages.ts';
 
-/** The shortest time between two messages. In milliseconds. */
+/** Minimum interval between two messages to the clients. */
 const GATHER_MS = 300;
 
 type Told = Omit<CentreMessage, 'nowMs' | 'districts'>;
@@ -16,7 +16,7 @@ type Told = Omit<CentreMessage, 'nowMs' | 'districts'>;
 export class CityStream {
   readonly #state: CityState;
   readonly #pages = new ConnectedPages();
-  /** What every page has to know beside the districts. */
+  /** City-wide fields that every client needs in addition to the district updates. */
   #told: Told;
   #news: DistrictNews[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -26,14 +26,14 @@ export class CityStream {
     this.#told = { places };
   }
 
-  /** A page gets all news since the last message at once. */
+  /** Queues a district update. Queued updates are sent to the clients in one batch. */
   news(news: DistrictNews): void {
     if (this.#pages.size === 0) return;
     this.#news.push(news);
     this.#timer ??= setTimeout(this.#flush, GATHER_MS);
   }
 
-  /** Tells all pages, also those that open later. */
+  /** Updates the city-wide fields for all clients, including clients that connect later. */
   tell(told: Told): void {
     this.#told = { ...this.#told, ...told };
     this.#timer ??= setTimeout(this.#flush, GATHER_MS);
@@ -41,10 +41,10 @@ export class CityStream {
 
   join(page: WebSocket): void {
     if (!this.#pages.admits(page)) return;
-    // What waits for the other pages is in the state already.
+    // Flush first: the new client's snapshot already includes the queued updates.
     this.#flush();
     this.#pages.add(page);
-    page.on('message', () => page.close(BROKEN_RULE, 'a page has nothing to say'));
+    page.on('message', () => page.close(BROKEN_RULE, 'clients must not send messages'));
     this.#pages.send(page, textOf({ ...this.#told, districts: this.#state.districts }));
   }
 

@@ -1,21 +1,24 @@
-/** How a district is, in a word and in detail: for the list, the map and the order in which both stand. */
+/**
+ * Classifies the condition of a district and describes its problems. The district list and the map
+ * use the condition for labels, colours and sort order.
+ */
 import { alarmRows, isUrgent } from '../../../protocol/alarm-rows.ts';
 import type { Summary } from '../messages.ts';
 import type { DistrictNews } from './city-state.ts';
 
-/** A district that tells nothing for so long is not known to be well. Three summaries, in milliseconds. */
+/** A district that sends no summary for this long (three summary intervals) is unresponsive. */
 export const SILENT_MS = 35_000;
 
-/** From worst to best. */
+/** District conditions, from worst to best. */
 export const CONDITIONS = ['urgent', 'trouble', 'silent', 'well'] as const;
 export type Condition = (typeof CONDITIONS)[number];
 
-/** How a place differs from what is planned. The keys are those of the summary. */
+/** The abnormal states of an intersection, keyed by the summary field that lists them. */
 const PLACES = {
   latched: { text: 'flashing red after a fault', condition: 'urgent' },
   unserved: { text: 'without a node', condition: 'trouble' },
-  dark: { text: 'dark by order', condition: 'trouble' },
-  flashing: { text: 'flashing by order', condition: 'trouble' },
+  dark: { text: 'dark by operator order', condition: 'trouble' },
+  flashing: { text: 'flashing by operator order', condition: 'trouble' },
   preempted: { text: 'green for an emergency vehicle', condition: 'well' },
 } as const satisfies Partial<Record<keyof Summary, { text: string; condition: Condition }>>;
 
@@ -27,21 +30,21 @@ export interface Exception {
   readonly intersections: readonly string[];
 }
 
-/** The intersections that do not work as planned, by what they do instead: the worst first. */
+/** Groups the intersections that are not in normal operation by their state, worst first. */
 export const exceptionsOf = (summary: Summary): Exception[] =>
   KINDS.filter((kind) => summary[kind].length > 0).map((kind) => ({
     ...PLACES[kind],
     intersections: summary[kind],
   }));
 
-/** The standing alarms in a word. What several nodes say of the same thing is one alarm. */
+/** Formats the number of active alarms. An alarm that several nodes report is counted once. */
 export const alarmCountText = ({ alarms, alarmCount }: Summary): string => {
   const { length } = alarmRows(alarms);
   const isCut = alarmCount > alarms.length;
   return `${isCut ? 'more than ' : ''}${length} ${length === 1 && !isCut ? 'alarm' : 'alarms'}`;
 };
 
-/** What is wrong in a district, in a few words each. */
+/** Returns a short description of each problem in a district. */
 export const troublesOf = (summary: Summary): string[] => {
   const { leader, nodes, present, alarmCount } = summary;
   return [

@@ -1,18 +1,18 @@
-/** The list of what has happened in a district: the latest, each once. */
+/** The timeline of a district: its most recent events, without duplicates. */
 import type { CityEvent } from '../messages.ts';
 
-/** An event as the centre shows it, or a part of a log that is missing. */
+/** An entry in a district's timeline: a published event, or a gap in an event log. */
 export interface Happening
   extends Pick<CityEvent, 'id' | 'text' | 'atMs' | 'sinceMs' | 'node' | 'isEarlier'> {
   readonly kind: CityEvent['kind'] | 'logMissing';
 }
 
-/** So many are shown of each district. The streams have all of them. */
+/** Maximum number of events shown per district. The streams retain all events. */
 export const HAPPENINGS_MAX = 100;
 
 /**
- * The list with another one, the latest first. Undefined if it is there already, or if there are
- * enough later ones.
+ * Returns a copy of the timeline with the event inserted, newest first. Returns undefined if the
+ * event is a duplicate or too old to fit.
  */
 export const withHappening = (
   list: readonly Happening[],

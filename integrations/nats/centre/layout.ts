@@ -1,12 +1,12 @@
 /**
- * Where districts stand on the map of their city. Each has coordinates of its own, in metres, and
- * nothing says whether two districts count from the same point. If their rectangles are apart and
- * near each other, they are taken to do so. Otherwise all are laid out side by side, in rows, except
- * for those whose place is given.
+ * Positions districts on the city map. Each district has its own coordinates, in metres, and the
+ * files do not specify whether two districts share an origin. If the districts' bounding boxes are
+ * close together and do not overlap, a shared origin is assumed. Otherwise the districts are laid
+ * out side by side in rows, except for those with a configured offset.
  */
 import type { DistrictMap } from '../messages.ts';
 
-/** Where the point 0, 0 of a district is in the city: metres to the east and to the north. */
+/** Offset of a district's origin from the city's origin, in metres east and north. */
 export type Place = readonly [x: number, y: number];
 
 interface Rectangle {
@@ -16,14 +16,16 @@ interface Rectangle {
   readonly high: number;
 }
 
-/** Around a district, by the length of its longer side, and at least so many metres. */
+/** Margin around a district, as a fraction of its longer side and as a minimum in metres. */
 const ROOM = 0.08;
 const ROOM_M_MIN = 60;
-/** For the name, by the height of the district. */
+/** Space for the district's name, as a fraction of the district's height. */
 const NAME_ROOM = 0.2;
-/** Districts farther apart than a city is wide have no common point. In metres. */
+/**
+ * Maximum extent of a city. Districts that are farther apart are assumed not to share an origin.
+ */
 const CITY_M_MAX = 200_000;
-/** The width of all rows together, by their height. */
+/** Target aspect ratio (width / height) of the row layout. */
 const ASPECT = 1.6;
 
 const rectangleOf = ({ intersections }: DistrictMap): Rectangle => {
@@ -40,7 +42,7 @@ const rectangleOf = ({ intersections }: DistrictMap): Rectangle => {
   return left > right ? { left: 0, low: 0, right: 0, high: 0 } : { left, low, right, high };
 };
 
-/** The frame of a district on the map, in its own coordinates, with room for its name at the top. */
+/** Returns a district's frame in its own coordinates, with space for its name at the top. */
 export const frameOf = (map: DistrictMap): Rectangle => {
   const { left, low, right, high } = rectangleOf(map);
   const room = Math.max(ROOM_M_MIN, ROOM * Math.max(right - left, high - low));
@@ -63,7 +65,7 @@ export const layoutOf = (
     return places;
   }
   const rest = free.map((map) => ({ name: map.district, frame: frameOf(map) }));
-  // Rows go down, below everything whose place is given.
+  // Lay out the rows downwards, below all districts that have a configured offset.
   const area = rest.reduce((sum, { frame }) => sum + widthOf(frame) * heightOf(frame), 0);
   const widest = Math.max(...rest.map(({ frame }) => widthOf(frame)));
   const width = Math.max(widest, Math.sqrt(area * ASPECT));
@@ -72,7 +74,7 @@ export const layoutOf = (
   let [x, top] = [left, corner.low];
   let rowHeight = 0;
   for (const { name, frame } of rest.sort((one, other) => byName(one.name, other.name))) {
-    // A little more than the width, because sums are rounded.
+    // Allow slightly more than the row width to absorb rounding errors.
     if (x > left && x + widthOf(frame) > left + width * 1.001) {
       [x, top, rowHeight] = [left, top - rowHeight, 0];
     }
@@ -84,7 +86,7 @@ export const layoutOf = (
 };
 
 const collator = new Intl.Collator('en', { numeric: true });
-/** `d2` stands before `d10`. */
+/** Compares names in natural order, so that `d2` sorts before `d10`. */
 export const byName = (one: string, other: string): number => collator.compare(one, other);
 
 const widthOf = ({ left, right }: Rectangle): number => right - left;
@@ -104,7 +106,10 @@ const around = (all: readonly Rectangle[]): Rectangle => ({
   high: Math.max(...all.map(({ high }) => high)),
 });
 
-/** Whether nothing speaks against it. The first rectangles stand where they do by intention. */
+/**
+ * True if the rectangles are consistent with a shared origin. The first `fixedCount` rectangles
+ * have configured offsets and may overlap each other.
+ */
 const haveCommonPoint = (all: readonly Rectangle[], placed: number): boolean => {
   if (all.length === 0) return true;
   const whole = around(all);

@@ -1,16 +1,16 @@
-/** What the centre sends to its page over a WebSocket: one JSON object a message. */
+/** The WebSocket protocol from the control centre to its web UI: one JSON object per message. */
 import type { DistrictNews } from './city-state.ts';
 import type { Place } from './layout.ts';
 
 export interface CentreMessage {
-  /** The time at the centre, from which ages are counted. */
+  /** Current time on the control centre's clock. The web UI computes ages relative to this time. */
   readonly nowMs: number;
-  /** The first message has all districts, and later ones what is new. */
+  /** All districts in the first message; only the changes in later messages. */
   readonly districts: readonly DistrictNews[];
-  /** How many messages were refused, and why the last one was. */
+  /** Number of rejected messages, and the reason for the last rejection. */
   readonly refused?: { readonly count: number; readonly last: string };
-  /** What is wrong with the NATS server; null when it answers again. */
+  /** The current NATS server error, or null once the server has recovered. */
   readonly trouble?: string | null;
-  /** Where districts stand, if a file says so. */
+  /** District offsets from the `--places` file, if there is one. */
   readonly places?: Readonly<Record<string, Place>>;
 }

@@ -1,7 +1,7 @@
 /**
- * Which messages of districts the centre accepts. A server beside a district can send anything, but
- * only on subjects of that district, so a message counts only if its content is about the district,
- * the event or the intersection that its subject names.
+ * Validates the messages that the control centre receives from districts. A district's NATS server
+ * can send arbitrary content, but only on that district's subjects. A message is therefore accepted
+ * only if its content matches the district, event or intersection in its subject.
  */
 import {
   type CityEvent,
@@ -20,13 +20,15 @@ export type Received =
   | { readonly kind: 'log'; readonly message: LogPart }
   | { readonly kind: 'refused'; readonly district: string; readonly reason: string };
 
-/** Longer names in reasons are cut: they come from whoever sent the message. */
+/**
+ * Names quoted in rejection reasons are truncated to this length, because they are untrusted input.
+ */
 const NAME_CHARS_MAX = 60;
 
 interface Delivery {
   readonly subject: string;
   readonly data: Uint8Array;
-  /** The stream that it was fetched from, if it did not come directly. */
+  /** The stream that the message was sourced from. Undefined if it arrived directly. */
   readonly origin?: string | undefined;
 }
 
@@ -35,19 +37,20 @@ export const receive = ({ subject, data, origin }: Delivery): Received => {
   const district = token.slice(0, NAME_CHARS_MAX);
   const refused = (reason: string): Received => ({ kind: 'refused', district, reason });
   const received = contentOf(word, data);
-  if (!received) return refused(`a message that is no ${word.slice(0, NAME_CHARS_MAX)}`);
+  if (!received) return refused(`malformed ${word.slice(0, NAME_CHARS_MAX)} message`);
   const { kind, message } = received;
   const about = tokenOf(message.district);
   const { past, last } = streamsOf(message.district);
   const isOfItsDistrict = origin === undefined || origin === past || origin === last;
   if (about !== token || !isOfItsDistrict) {
     const name = message.district.slice(0, NAME_CHARS_MAX);
-    return refused(`a message about ${name}, which is another district`);
+    return refused(`the message is about another district (${name})`);
   }
   const { event, log } = subjectsOf(token);
-  if (kind === 'event' && subject !== event(message.id)) return refused('an event of another id');
+  if (kind === 'event' && subject !== event(message.id))
+    return refused('the event id does not match the subject');
   if (kind === 'log' && subject !== log(message.intersection)) {
-    return refused('a log of another intersection');
+    return refused('the intersection of the log chunk does not match the subject');
   }
   return received;
 };

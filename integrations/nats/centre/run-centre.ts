@@ -53,7 +53,7 @@ export const runCentre = async ({
   reader.close();
 };
 
-/** Prints what is new, and tells the pages everything. */
+/** Creates the reader's callbacks, which log new events and forward all updates to the web UI. */
 const listenersOf = ({ state, stream, tell }: Listening) => {
   const known = new Set<string>();
   let last = '';
@@ -67,13 +67,14 @@ const listenersOf = ({ state, stream, tell }: Listening) => {
     },
     onRefused: (name: string, reason: string) => {
       const text = `${name}: ${reason}`;
-      // Whoever sends nonsense sends much of it.
+      // Log repeated rejections only once: a faulty sender usually sends many bad messages.
       if (text !== last) tell({ kind: 'refused', name, reason });
       last = text;
       stream.tell({ refused: { count: state.refused, last } });
     },
     tell: (trouble: string | undefined) => {
-      const text = trouble === undefined ? 'the server answers' : `the server: ${trouble}`;
+      const text =
+        trouble === undefined ? 'the NATS server is available' : `NATS server error: ${trouble}`;
       tell({ kind: 'server', text });
       stream.tell({ trouble: trouble ?? null });
     },

@@ -1,9 +1,10 @@
 /**
- * One question over NATS and its answer, which may be larger than a message of the server: it is
- * compressed, and follows in parts.
+ * NATS request-reply with responses that may exceed the server's maximum payload. A response is
+ * compressed and sent in chunks.
  *
- * Where the district has keys, the answer shows that it comes from there and belongs to this
- * question. Otherwise a server on the way could say that lamps are dark which are not.
+ * If the district has keys, the response carries an authenticator that binds it to the district and
+ * to the request. Without the authenticator, an intermediate server could falsify the status, for
+ * example by reporting working lamps as dark.
  */
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -12,11 +13,11 @@ import { errors, headers, type Msg, type NatsConnection } from '@nats-io/transpo
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
 
-/** The content of one message: half of what a server takes by default. */
+/** Maximum chunk size: half of the NATS server's default maximum payload. */
 const PART_BYTES = 500_000;
-/** The largest answer, unpacked. */
+/** Maximum size of a response after decompression. */
 const ANSWER_BYTES_MAX = 64_000_000;
-/** Says that another part follows. */
+/** Header that indicates that another chunk follows. */
 const MORE = 'Greenwave-More';
 const PROOF = 'Greenwave-Proof';
 
@@ -25,7 +26,7 @@ export type Vouching = Pick<Keyring, 'vouched' | 'hasVouched'> | undefined;
 const wordOf = (id: string, bytes: Uint8Array): string =>
   `city.answer ${id} ${createHash('sha256').update(bytes).digest('base64url')}`;
 
-/** Answers the question with this id. */
+/** Sends the response to the request with the given id. */
 export const answer = async (
   message: Msg,
   content: object,
@@ -43,9 +44,9 @@ export const answer = async (
   message.respond(bytes.subarray(at), { headers: head });
 };
 
-/** Why there is no answer. */
+/** A request received no usable response. */
 export class NoAnswerError extends OperatorError {
-  /** Nobody is there who could answer, so it was known at once. */
+  /** True if NATS reported that there are no responders, so the request failed immediately. */
   readonly isNobody: boolean;
 
   constructor(message: string, isNobody = false) {
@@ -57,11 +58,14 @@ export class NoAnswerError extends OperatorError {
 interface Asking {
   readonly subject: string;
   readonly limitMs: number;
-  /** The answer has to come from a holder of these keys. */
+  /** If set, the response must be authenticated with these keys. */
   readonly keys: Vouching;
 }
 
-/** The answer as JSON. Throws a `NoAnswerError` if there is none within the limit. */
+/**
+ * Sends a request and returns the parsed JSON response. Throws `NoResponseError` if no valid
+ * response arrives before the timeout.
+ */
 export const ask = async (
   connection: NatsConnection,
   question: { readonly id: string },
@@ -76,7 +80,8 @@ export const ask = async (
   });
   if (keys && !keys.hasVouched(wordOf(question.id, bytes), proof)) {
     throw new NoAnswerError(
-      'the answer is not from a holder of these keys: the district has others, or somebody on the way forges it',
+      'the response failed authentication: either the district uses different keys, ' +
+        'or the response was forged in transit',
     );
   }
   return contentOf(bytes);
@@ -96,7 +101,7 @@ const partsOf = async (
     parts.push(data);
     if (!head?.has(MORE)) return { bytes: Buffer.concat(parts), proof: head?.get(PROOF) ?? '' };
   }
-  throw new NoAnswerError(`no answer came within ${limitMs / 1000} s`);
+  throw new NoAnswerError(`no response within ${limitMs / 1000} s`);
 };
 
 const contentOf = async (bytes: Uint8Array): Promise<unknown> => {
@@ -104,6 +109,6 @@ const contentOf = async (bytes: Uint8Array): Promise<unknown> => {
     const text = await promisify(gunzip)(bytes, { maxOutputLength: ANSWER_BYTES_MAX });
     return JSON.parse(text.toString());
   } catch (error) {
-    throw new NoAnswerError(`the answer cannot be read: ${(error as Error).message}`);
+    throw new NoAnswerError(`malformed response: ${(error as Error).message}`);
   }
 };

@@ -1,6 +1,6 @@
 /**
- * Connects to a NATS server, and stays connected: the client gives up after ten attempts unless it is
- * told not to.
+ * Connects to a NATS server and reconnects indefinitely. By default, the NATS client stops
+ * reconnecting after ten attempts.
  */
 import {
   type ConnectionOptions,
@@ -11,9 +11,10 @@ import {
 import { contentOf } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 
-/** The pause between two attempts to connect. In milliseconds. */
 const AGAIN_MS = 2_000;
-/** How often the server has to answer. Leaf links are often slow to notice that they are cut. */
+/**
+ * Interval between pings to the server. Leaf node links are often slow to detect a disconnection.
+ */
 const PING_MS = 10_000;
 
 /** The URL of a NATS server, and the paths of the credentials and TLS files to connect with. */
@@ -37,8 +38,8 @@ const tlsOf = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): Connection
 };
 
 /**
- * Resolves when the server is reached for the first time. `isPatient`: it may come later, so there is
- * no limit; otherwise an `OperatorError` says why not.
+ * Connects to the server and resolves on the first successful connection. With `waitsForServer`,
+ * retries without a timeout; otherwise throws `OperatorError` if the server is unreachable.
  */
 export const connectToNats = async (
   options: NatsOptions,
@@ -59,6 +60,8 @@ export const connectToNats = async (
   try {
     return await connect(settings);
   } catch (error) {
-    throw new OperatorError(`the NATS server ${nats} is not reached: ${(error as Error).message}`);
+    throw new OperatorError(
+      `cannot connect to the NATS server ${nats}: ${(error as Error).message}`,
+    );
   }
 };

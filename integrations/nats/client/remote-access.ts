@@ -1,7 +1,7 @@
 /**
- * Reaches a district from the centre of its city, through its gateway (`greenwave city`). It asks for
- * the state and then for news, again and again, and signs each order with a number that the gateway
- * has given for it.
+ * Client that accesses a district over NATS, through the district's gateway (`greenwave city`). It
+ * fetches the state and then long-polls for events. Each order is signed together with a nonce that
+ * the gateway issued for it.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -31,17 +31,20 @@ import { subjectsOf, tokenOf } from '../subjects.ts';
 import { ask, NoAnswerError } from './answers.ts';
 import { connectToNats, type NatsOptions } from './connection.ts';
 
-/** How long an answer may take; that to an order comes when the district has agreed. */
+/** Request timeouts. Orders have a longer timeout because the response follows the commit. */
 const ANSWER_MS_MAX = 5_000;
 const AGREED_MS_MAX = 25_000;
-/** The pause before a question is repeated, and how long a gateway may be silent. In milliseconds. */
+/**
+ * Delay before a request is retried, and how long a gateway may be unresponsive before the client
+ * fails.
+ */
 const AGAIN_MS = 500;
 const SILENT_MS_MAX = 15_000;
 
 type RemoteJoining = ClientOptions & NatsOptions;
 type Watch = (event: Emitted & { at: number }) => void;
 
-/** Reaches the district, runs `act`, and leaves, even after an error. */
+/** Connects to the district, runs `act`, and disconnects, even if `act` throws. */
 export const withRemote = async <T>(
   district: District,
   joining: RemoteJoining,
@@ -57,7 +60,7 @@ export const withRemote = async <T>(
   }
 };
 
-/** What the nodes of a district say of themselves. */
+/** Fetches the latest status messages of a district's nodes. */
 export const nodesOver = async (district: District, joining: RemoteJoining): Promise<Heard[]> => {
   const line = await open(district, { ...joining, onlyWatches: true });
   try {
@@ -68,7 +71,10 @@ export const nodesOver = async (district: District, joining: RemoteJoining): Pro
   }
 };
 
-/** The event as an observer gets it, but for the fields of the header that only journals need. */
+/**
+ * Converts a relayed event to the form that an observer receives, without the header fields that
+ * only journals need.
+ */
 const eventOf = (relayed: RelayedEvent): (Emitted | Heard) & { at: number } => {
   const agoMs = 'agoMs' in relayed ? relayed.agoMs : 0;
   return { ...relayed, at: performance.now() - agoMs } as (Emitted | Heard) & { at: number };
@@ -95,7 +101,7 @@ interface Place {
   readonly keyring: Keyring | undefined;
 }
 
-/** Questions to the gateway of one district, and orders. */
+/** Sends queries and orders to the gateway of one district. */
 class Line {
   readonly #connection: NatsConnection;
   readonly #place: Place;
@@ -108,7 +114,10 @@ class Line {
     this.#subjects = subjectsOf(tokenOf(place.district));
   }
 
-  /** Finds a gateway. Throws an `OperatorError` if there is none, or it would take no order. */
+  /**
+   * Discovers a gateway. Throws `OperatorError` if no gateway responds, or if orders are required
+   * and the gateway would reject them.
+   */
   async greet(isForOrders: boolean): Promise<void> {
     const { district, nats, keyring } = this.#place;
     const orders: Question['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
@@ -120,7 +129,8 @@ class Line {
     } catch (error) {
       if (!(error instanceof NoAnswerError) || !error.isNobody) throw error;
       throw new OperatorError(
-        `nobody answers for ${district} at ${nats}: does \`greenwave city\` run beside the district, and is its server connected with this one?`,
+        `no gateway responds for ${district} at ${nats}: check that \`greenwave city\` is running ` +
+          'for the district and that its NATS server is connected to this server',
       );
     }
   }
@@ -164,7 +174,7 @@ class Line {
       throw answer.isBusy ? new NoAnswerError(answer.refusal) : new OperatorError(answer.refusal);
     }
     if (!answerChecks[kind].isValid(answer)) {
-      throw new OperatorError('the gateway answers otherwise than this version understands');
+      throw new OperatorError('this version of greenwave cannot parse the response of the gateway');
     }
     return answer as Answers[K];
   }
@@ -189,7 +199,7 @@ class RemoteAccess implements DistrictClient {
     this.failed.catch(() => {});
   }
 
-  /** Resolves when the state is known. Then it follows what happens. */
+  /** Loads the district's state, then polls for events in the background. */
   async open(): Promise<void> {
     await this.#learn();
     void this.#follow();
@@ -229,7 +239,7 @@ class RemoteAccess implements DistrictClient {
     });
   }
 
-  /** The gateway asks the nodes as long as somebody follows. */
+  /** No-op: the gateway polls the nodes for as long as a client is following the district. */
   survey(): void {}
 
   close(): void {
@@ -237,7 +247,7 @@ class RemoteAccess implements DistrictClient {
     this.#line.close();
   }
 
-  /** An order can be given twice without harm, so it is repeated when no answer comes. */
+  /** Sends an order. Orders are idempotent, so the order is retried if there is no response. */
   async #order(command: Ordered): Promise<Answers['order']> {
     const untilMs = performance.now() + AGREED_MS_MAX;
     for (;;) {
@@ -247,7 +257,8 @@ class RemoteAccess implements DistrictClient {
         if (!(error instanceof NoAnswerError)) throw error;
         if (performance.now() > untilMs) {
           throw new OperatorError(
-            `${error.message}. Whether the district has agreed is not known here: look at what it does before you repeat this`,
+            `${error.message}. The command may or may not have been committed: ` +
+              'check the status of the district before you retry',
           );
         }
         await paused();
@@ -262,7 +273,10 @@ class RemoteAccess implements DistrictClient {
     for (const event of [known, ...events]) this.#see(event);
   }
 
-  /** Another gateway may answer after a while, whose events have other numbers. */
+  /**
+   * Polls for events. After an error, reloads the state, because a different gateway with different
+   * sequence numbers may respond next.
+   */
   async #follow(): Promise<void> {
     let [heardAtMs, isFollowing] = [performance.now(), true];
     while (!this.#isClosed) {

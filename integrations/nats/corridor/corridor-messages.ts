@@ -1,10 +1,10 @@
 /**
- * What the districts of a corridor tell each other: each its own part of the streets that lead from
- * one to the other, and the plan that it knows. So a plan outlives whoever proposed it, and a gateway
- * that starts learns everything from any other.
+ * The messages that the districts of a corridor exchange. Each district publishes its own part of
+ * the connecting streets and the latest plan that it has seen. A plan therefore survives the
+ * failure of its proposer, and a starting gateway can obtain the plan from any other gateway.
  *
- * Offsets count from the beginning of Unix time, in every district alike. So a plan needs no
- * reference of its own, and two proposers who know the same propose the same.
+ * In every district, offsets are relative to the Unix epoch. A plan therefore needs no time
+ * reference of its own, and two proposers with the same inputs propose the same plan.
  */
 import {
   borderSchema,
@@ -16,7 +16,7 @@ import { planSchema } from '../../../protocol/district/plan.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
-/** The most intersections that one district has in a corridor, and the most districts. */
+/** Maximum number of intersections per district in a corridor, and maximum number of districts. */
 export const STOPS_MAX = 100;
 export const DISTRICTS_MAX = 32;
 
@@ -25,14 +25,14 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const name = Type.String({ minLength: 1, maxLength: 64 });
 const { cycleS, intersections } = planSchema.properties;
 
-/** The part of a district: all that the offsets of a corridor depend on. */
+/** A district's part of a corridor: all the inputs that the corridor's offsets depend on. */
 const partSchema = Type.Object({
-  /** The cycle that the district would choose for itself. */
+  /** The cycle length that the district would choose on its own. */
   cycleS,
   intersections: Type.Array(intersectionSchema, { maxItems: STOPS_MAX }),
-  /** The splits of these intersections in that cycle. */
+  /** The splits of the part's intersections for that cycle length. */
   planned: intersections,
-  /** The streets between them. */
+  /** The streets between the part's intersections. */
   links: Type.Array(linkSchema, { maxItems: 4 * STOPS_MAX }),
   /** The streets to and from other districts of the corridor. */
   borders: Type.Array(borderSchema, { maxItems: 4 * STOPS_MAX }),
@@ -40,19 +40,19 @@ const partSchema = Type.Object({
 export type CorridorPart = Static<typeof partSchema>;
 
 const corridorPlanSchema = Type.Object({
-  /** Unix time of the proposal in seconds. The plan with the greatest number counts. */
+  /** Unix time of the proposal, in seconds. The plan with the highest number wins. */
   number: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
-  /** The district that proposed it. */
+  /** The district that proposed the plan. */
   by: name,
-  /** It is not valid from then on. In Unix time. */
+  /** Unix time at which the plan expires. */
   untilMs: instant,
   cycleS,
   districts: Type.Array(
     Type.Object({
       district: name,
-      /** Of the part for which this was computed. */
+      /** Digest of the district's part that the plan was computed from. */
       digest,
-      /** Offsets and splits of its intersections. */
+      /** Offsets and splits of the district's intersections. */
       intersections,
     }),
     { maxItems: DISTRICTS_MAX },
@@ -62,7 +62,7 @@ export type CorridorPlan = Static<typeof corridorPlanSchema>;
 
 const corridorMessageSchema = Type.Object({
   district: idSchema,
-  /** By the sender's time of day. */
+  /** Send time, on the sender's wall clock. */
   atMs: instant,
   part: partSchema,
   plan: Type.Optional(corridorPlanSchema),

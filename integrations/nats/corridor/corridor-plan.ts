@@ -1,10 +1,10 @@
 /**
- * Computes the plan of a corridor from the parts of its districts, as the leader of a district does
- * for its own: their streets are joined at the borders, and then it makes no difference where one
- * district ends.
+ * Computes the plan of a corridor from the parts of its districts, in the same way as a leader
+ * computes the plan of one district. The streets are joined at the borders, after which district
+ * boundaries are irrelevant.
  *
- * All take the longest of their cycles, because the busiest intersection needs it. Each keeps the
- * proportions of its own splits.
+ * All districts use the longest of their cycle lengths, because the busiest intersection needs it.
+ * Each district keeps the proportions of its own splits.
  */
 import { corridorsOf } from '../../../machines/coordination/corridors.ts';
 import { stageWindows } from '../../../machines/coordination/green-windows.ts';
@@ -17,7 +17,10 @@ import type { CorridorPart, CorridorPlan } from './corridor-messages.ts';
 
 export type Parts = readonly (readonly [district: string, part: CorridorPart])[];
 
-/** Districts may use the same names for their intersections. No name has a slash. */
+/**
+ * Prefixes an intersection id with its district, because districts may reuse ids. The result is
+ * unambiguous because names contain no slash.
+ */
 const namedIn = (district: string, id: string): string => `${district}/${id}`;
 
 const qualified = ([district, part]: Parts[number]) => {
@@ -38,7 +41,10 @@ const qualified = ([district, part]: Parts[number]) => {
   };
 };
 
-/** A border stands in the files of both districts, and each may know only its own signal groups. */
+/**
+ * Merges duplicate links. A border street is listed in the files of both districts, and each file
+ * may specify only its own signal groups.
+ */
 const mergedLinks = (links: readonly Link[]): Link[] => {
   const merged = new Map<string, Link>();
   for (const link of links) {
@@ -48,7 +54,7 @@ const mergedLinks = (links: readonly Link[]): Link[] => {
   return [...merged.values()];
 };
 
-/** Cycle, offsets and splits for all intersections of these parts. */
+/** Computes the cycle length, offsets and splits for all intersections of the given parts. */
 export const planCorridor = (parts: Parts): Pick<CorridorPlan, 'cycleS' | 'districts'> => {
   const sorted = [...parts].sort(([a], [b]) => (a < b ? -1 : 1));
   const cycleS = Math.max(...sorted.map(([, part]) => part.cycleS));

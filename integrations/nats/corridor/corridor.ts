@@ -1,18 +1,20 @@
 /**
- * A district's part in a corridor that runs through several: it tells the others of its streets, and
- * one of them, the first by name of those that are heard, proposes a plan for all. Each district
- * checks and adopts it through its own log.
+ * Coordinates one district with the other districts of a corridor. Each district publishes its part
+ * of the corridor's streets. The reachable district whose name sorts first proposes a plan for all
+ * districts. Each district validates the plan and adopts it through its own replicated log.
  *
- * Nobody waits for anybody. Everybody repeats the latest plan, so it reaches districts that do not
- * hear its proposer. When others are gone, those who are left keep its offsets, and the next one by
- * name renews it: what a district has told stays known, so the plan is the same. A district that is
- * left alone, or does not know the time of day, no longer renews it. Then the plan ends after half an
- * hour, and the district's leader chooses again (`machines/coordination/coordination.ts`).
+ * No district waits for another. Every district republishes the latest plan, so the plan also
+ * reaches districts that cannot reach the proposer. If districts fail, the remaining districts keep
+ * the plan's offsets, and the next district by name renews the plan. The renewed plan is identical,
+ * because the parts of failed districts are retained. A district that is isolated or has no
+ * accurate wall-clock time stops renewing the plan. The plan then expires after 30 minutes, and the
+ * district's leader chooses its own plan again (`machines/coordination/coordination.ts`).
  *
- * Two proposers, on two sides of a broken link, do no harm: the later plan counts, and both propose
- * the same from the same streets. An operator's plan is never replaced.
+ * Two proposers on opposite sides of a network partition are harmless: the newer plan wins, and
+ * both compute the same plan from the same streets. An operator's plan is never replaced.
  *
- * Rejected: an election among districts. It would be needed only if two plans were dangerous.
+ * Rejected alternative: an election among districts. It would be necessary only if two concurrent
+ * plans were unsafe.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
@@ -37,56 +39,65 @@ import {
 } from './district-plan.ts';
 import { isGoodReference } from './time-reference.ts';
 
-/** How often a district tells of itself, and for how long it counts as there. In milliseconds. */
+/**
+ * Interval between a district's messages, and the timeout after which a district is considered
+ * unreachable.
+ */
 const TELL_MS = 60_000;
 const SILENCE_MS = 150_000;
-/** How long a plan is valid, and how long before its end it is renewed. In milliseconds. */
+/** Validity period of a plan, and how long before its expiry the plan is renewed. */
 const VALID_MS = 1_800_000;
 const RENEW_MS = 1_200_000;
 /**
- * A new plan waits until nobody has told anything new for this long: an intersection whose node is
- * restarted is soon back. In milliseconds.
+ * A new plan is proposed only after all parts have been unchanged for this long, so that a brief
+ * node restart does not trigger replanning.
  */
 const SETTLE_MS = 120_000;
-/** By how much clocks of districts may differ without being wrong. In milliseconds. */
+/** Maximum tolerated clock skew between districts. */
 const AHEAD_MS_MAX = 1_000;
-/** Smaller corrections of offsets are not worth an entry in the log. In seconds. */
+/** Offset corrections up to this size do not justify a new log entry. */
 const TOLERANCE_S = 0.2;
 
 export interface CorridorInput {
-  /** The name of the corridor, the same in all its districts. */
+  /** The name of the corridor. All its districts must use the same name. */
   readonly corridor: string;
   readonly filed: Filed;
 }
 
 interface Context extends CorridorInput {
-  /** The last message of each other district. */
-  readonly heard: Pairs<CorridorMessage>;
+  /** The latest message from each other district. */
+  readonly peerMessages: Pairs<CorridorMessage>;
   readonly plan: CorridorPlan | null;
-  /** What the district would do by itself, and what it tells of that. */
+  /**
+   * The plan that the district would choose on its own, and the part of that plan that it
+   * publishes.
+   */
   readonly own: Plan | null;
   readonly part: CorridorPart | null;
-  /** What that depends on: it takes long in a large district, and seldom changes. */
+  /**
+   * Cache key for `own` and `part`, which are slow to compute in a large district and rarely
+   * change.
+   */
   readonly basis: readonly unknown[];
-  /** A digest of all parts that are known, and since when it is the same. */
+  /** Digest of all known parts, and the time at which the digest last changed. */
   readonly known: { readonly digest: string; readonly sinceMs: number } | null;
-  /** What was told last, and when. */
-  readonly told: { readonly digest: string; readonly atMs: number } | null;
+  /** Digest and time of the last published message. */
+  readonly lastPublished: { readonly digest: string; readonly atMs: number } | null;
 }
 
-/** How the district is now. It comes every ten seconds. */
+/** The current status of the district. The gateway sends this event every ten seconds. */
 export interface Look extends Present {
   readonly type: 'corridor.look';
-  /** Unix time, and its greatest error; null if that is not known. */
+  /** Unix time and its error bound. The bound is null if it is unknown. */
   readonly atMs: number;
   readonly boundMs: number | null;
-  /** The cluster's time minus Unix time; null while the gateway does not know it. */
+  /** Cluster time minus Unix time. Null until the gateway knows the cluster time. */
   readonly aheadMs: number | null;
 }
 
 type Events =
   | Look
-  /** Another district, or another gateway of this one, has told something. */
+  /** A message arrived from another district, or from another gateway of this district. */
   | { readonly type: 'corridor.told'; readonly atMs: number; readonly message: CorridorMessage };
 
 export type CorridorRequest =
@@ -94,18 +105,24 @@ export type CorridorRequest =
   | { readonly type: 'corridor.adopt'; readonly plan: Plan }
   | { readonly type: 'corridor.refuse'; readonly by: string; readonly problems: readonly string[] };
 
-const othersThere = ({ heard }: Context, atMs: number): string[] =>
-  heard.flatMap(([district, message]) =>
+const othersThere = ({ peerMessages }: Context, atMs: number): string[] =>
+  peerMessages.flatMap(([district, message]) =>
     Math.abs(atMs - message.atMs) < SILENCE_MS ? [district] : [],
   );
 
-/** All districts of the corridor that were ever heard of, because they may come back. */
-const othersKnown = ({ heard, plan, filed }: Context): string[] => {
-  const named = [...heard.map(([one]) => one), ...(plan?.districts ?? []).map((d) => d.district)];
+/**
+ * Returns all other districts ever seen in the corridor, including unreachable ones, which may
+ * return.
+ */
+const othersKnown = ({ peerMessages, plan, filed }: Context): string[] => {
+  const named = [
+    ...peerMessages.map(([one]) => one),
+    ...(plan?.districts ?? []).map((d) => d.district),
+  ];
   return [...new Set(named)].filter((one) => one !== filed.name).sort();
 };
 
-/** All that the district's own plan and its part depend on. */
+/** Returns the inputs that the district's own plan and its part depend on. */
 const basisOf = (context: Context, { state, minute }: Look): readonly unknown[] => {
   const { members, timetable } = state;
   const isTimed = timetable !== undefined || context.filed.plans.some(({ hours }) => hours);
@@ -118,15 +135,18 @@ const ownPart = (context: Context, look: Look): Pick<Context, 'own' | 'part'> =>
   return { own, part: partOf(context.filed, own, { state, others: othersKnown(context) }) };
 };
 
-const partsOf = ({ heard, filed, part }: Context) => [
-  ...heard.map(([district, message]) => [district, message.part] as const),
+const partsOf = ({ peerMessages, filed, part }: Context) => [
+  ...peerMessages.map(([district, message]) => [district, message.part] as const),
   ...(part ? [[filed.name, part] as const] : []),
 ];
 
 const isValid = (plan: CorridorPlan | null, atMs: number): plan is CorridorPlan =>
   plan !== null && atMs < plan.untilMs;
 
-/** The later of two plans. One from the future would silence everybody else. */
+/**
+ * Returns the newer of two plans. Ignores a plan dated in the future, which would override all
+ * later proposals.
+ */
 const laterPlan = (
   known: CorridorPlan | null,
   told: CorridorPlan | undefined,
@@ -138,7 +158,7 @@ const laterPlan = (
   return told.number === known.number && told.by < known.by ? told : known;
 };
 
-/** Whether the plan was computed for what everybody who is there tells. */
+/** True if the plan was computed from the current parts of all reachable districts. */
 const fitsAll = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
   const there = new Set([...othersThere(context, atMs), context.filed.name]);
   return partsOf(context)
@@ -148,7 +168,7 @@ const fitsAll = (plan: CorridorPlan, context: Context, atMs: number): boolean =>
     );
 };
 
-/** The plan to propose, if another is due. */
+/** Returns a new or renewed plan to propose, or undefined if none is due. */
 const proposal = (context: Context, atMs: number): CorridorPlan | undefined => {
   const { plan, filed, known } = context;
   const number = Math.max(Math.floor(atMs / 1000), (plan?.number ?? 0) + 1);
@@ -181,13 +201,14 @@ export const corridorMachine = setup({
   actions: {
     hear: assign(({ context, event }) => {
       assertEvent(event, 'corridor.told');
-      const { heard, filed } = context;
+      const { peerMessages, filed } = context;
       const { message, atMs } = event;
       const { district } = message;
       const plan = laterPlan(context.plan, message.plan, atMs);
-      const isKnown = heard.some(([one]) => one === district);
-      const isOther = district !== filed.name && (isKnown || heard.length < DISTRICTS_MAX - 1);
-      return { plan, ...(isOther && { heard: withPair(heard, district, message) }) };
+      const isKnown = peerMessages.some(([one]) => one === district);
+      const isOther =
+        district !== filed.name && (isKnown || peerMessages.length < DISTRICTS_MAX - 1);
+      return { plan, ...(isOther && { peerMessages: withPair(peerMessages, district, message) }) };
     }),
     notePart: assign(({ context, event }) => {
       assertEvent(event, 'corridor.look');
@@ -220,13 +241,13 @@ export const corridorMachine = setup({
       else enqueue.emit({ type: 'corridor.adopt', plan: wanted });
     }),
     tell: enqueueActions(({ context, event, enqueue }) => {
-      const { part, plan, filed, told } = context;
+      const { part, plan, filed, lastPublished } = context;
       const { atMs } = event;
       if (!part) return;
       const news = { part, ...(isValid(plan, atMs) && { plan }) };
       const digest = digestOf(news);
-      if (told?.digest === digest && atMs - told.atMs < TELL_MS) return;
-      enqueue.assign({ told: { digest, atMs } });
+      if (lastPublished?.digest === digest && atMs - lastPublished.atMs < TELL_MS) return;
+      enqueue.assign({ lastPublished: { digest, atMs } });
       enqueue.emit({ type: 'corridor.tell', message: { district: filed.name, atMs, ...news } });
     }),
   },
@@ -234,13 +255,13 @@ export const corridorMachine = setup({
   id: 'corridor',
   context: ({ input }) => ({
     ...input,
-    heard: [],
+    peerMessages: [],
     plan: null,
     own: null,
     part: null,
     basis: [],
     known: null,
-    told: null,
+    lastPublished: null,
   }),
   initial: 'unsure',
   on: {
@@ -257,13 +278,13 @@ export const corridorMachine = setup({
     ],
   },
   states: {
-    /** The time of day is not known, or not well enough: the district has no part in a corridor. */
+    /** Wall-clock time is unknown or too inaccurate, so the district does not join the corridor. */
     unsure: {},
-    /** No other district is heard. The last plan is kept until its end. */
+    /** No other district is reachable. The last plan remains in use until it expires. */
     alone: {},
-    /** This district proposes the plan for all. */
+    /** This district proposes the plan for the whole corridor. */
     proposing: {},
-    /** Another one does. */
+    /** Another district proposes the plan. */
     following: {},
   },
 });

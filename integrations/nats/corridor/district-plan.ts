@@ -1,11 +1,14 @@
 /**
- * A district's side of a corridor: the part that it tells the others, and the plan for its own
- * intersections by that of the corridor.
+ * Converts between a district's plan and a corridor's plan. Computes the part that the district
+ * publishes, and derives the plan for the district's intersections from the corridor plan.
  *
- * Offsets of a district count from its cluster's time, which begins anywhere and drifts. Those of a
- * corridor count from Unix time. So the plan that goes into the log is the corridor's, shifted by the
- * difference of the two; no node needs to know of the corridor or of the time of day. Rejected: a
- * field for the shift in the plan, which nodes of earlier releases would refuse together with the log.
+ * A district's offsets are relative to its cluster time, which has an arbitrary origin and drifts.
+ * A corridor's offsets are relative to Unix time. The plan that is committed to the log is
+ * therefore the corridor plan shifted by the difference between the two clocks, so nodes need
+ * neither wall-clock time nor any knowledge of the corridor.
+ *
+ * Rejected alternative: a plan field for the shift. Nodes of earlier releases would reject that
+ * field, and with it the log.
  */
 import { corridorsOf } from '../../../machines/coordination/corridors.ts';
 import { withOrderedHours } from '../../../machines/coordination/ordered-hours.ts';
@@ -18,7 +21,7 @@ import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { FiledPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
-/** What is filed of a district. */
+/** The fields of the district file that corridor planning needs. */
 export interface Filed {
   readonly name: string;
   readonly links: readonly Link[];
@@ -26,15 +29,15 @@ export interface Filed {
   readonly borders?: readonly Border[];
 }
 
-/** What the plan of a district depends on beside its file. */
+/** The inputs to a district's plan that do not come from the district file. */
 export interface Present {
   readonly state: State;
-  /** Minutes since midnight, and the names of the days, for plans with hours. */
+  /** Minutes since midnight and the current day names, used to select scheduled plans. */
   readonly minute: number;
   readonly days: Days;
 }
 
-/** The plan that the district would choose without a corridor and without measured traffic. */
+/** Computes the plan that the district would choose without a corridor or traffic measurements. */
 export const ownPlan = ({ plans }: Filed, { state, minute, days }: Present): Plan =>
   nextPlan({
     filed: withOrderedHours(plans, state.timetable),
@@ -47,11 +50,17 @@ export const ownPlan = ({ plans }: Filed, { state, minute, days }: Present): Pla
     absences: [],
   });
 
-/** The intersections along the busiest street that ends at `id`; itself, if there is none. */
+/**
+ * Returns the intersections along the busiest street that ends at `id`, or only `id` if there is no
+ * such street.
+ */
 const streetTo = (id: string, corridors: ReturnType<typeof corridorsOf>): readonly string[] =>
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
-/** The streets that lead to the districts `others`, with all that their offsets depend on. */
+/**
+ * Computes the district's part: the streets that lead to the districts in `others`, with all inputs
+ * that their offsets depend on.
+ */
 export const partOf = (
   filed: Filed,
   { intersections: planned, cycleS }: Plan,
@@ -78,7 +87,7 @@ export const partOf = (
 };
 
 const mod = (value: number, by: number) => ((value % by) + by) % by;
-/** Plans name hundredths of a second. */
+/** Wraps an offset into the cycle and rounds it to the plan resolution of 0.01 s. */
 const offsetIn = (seconds: number, cycleS: number) =>
   mod(Math.round(mod(seconds, cycleS) * 100) / 100, cycleS);
 
@@ -97,10 +106,10 @@ const neighboursOf = (links: readonly Link[]): ReadonlyMap<string, readonly stri
 };
 
 /**
- * The plan of a district by that of its corridor. Intersections beside the corridor keep their
- * offsets against the one through which they are reached from it.
+ * Derives a district's plan from the corridor plan. An intersection off the corridor keeps its
+ * offset relative to the corridor intersection that it is reached from.
  *
- * `aheadMs`: the cluster's time minus Unix time.
+ * `aheadMs` is cluster time minus Unix time.
  */
 export const districtPlan = (
   id: string,
@@ -115,12 +124,12 @@ export const districtPlan = (
   );
   const stretched = changedPlan(own, { cycleS, offsets: [], splits: [] }, served).intersections;
   const before = new Map(stretched.map((one) => [one.id, one.offsetS]));
-  /** By how much each intersection begins later than by the district's own plan. */
+  /** Shift of each intersection's offset relative to the district's own plan. */
   const laterS = new Map(
     [...given].map(([one, { offsetS }]) => [one, offsetS - (before.get(one) ?? 0)]),
   );
   const neighbours = neighboursOf(filed.links);
-  // A map also visits what is added meanwhile, so this goes on from neighbour to neighbour.
+  // Breadth-first search: iterating a Map also visits the entries added during iteration.
   for (const [place, shiftS] of laterS) {
     for (const next of neighbours.get(place) ?? []) {
       if (!laterS.has(next)) laterS.set(next, shiftS);
@@ -136,14 +145,17 @@ export const districtPlan = (
 
 interface DistrictPlanInput {
   readonly plan: CorridorPlan;
-  /** What the district would do without the corridor. */
+  /** The plan that the district would use without the corridor. */
   readonly own: Plan;
   readonly filed: Filed;
   readonly state: State;
   readonly aheadMs: number;
 }
 
-/** The greatest difference of the offsets of two plans that are the same otherwise; else infinite. */
+/**
+ * Returns the largest offset difference between two plans, or Infinity if they differ in more than
+ * their offsets.
+ */
 export const differenceS = (a: Plan, b: Plan): number => {
   if (a.cycleS !== b.cycleS || a.intersections.length !== b.intersections.length) return Infinity;
   const others = new Map(b.intersections.map((one) => [one.id, one]));

@@ -1,19 +1,25 @@
 /**
- * Decides whether the time of day of a host is good enough for districts to count their cycles from
- * it. Only its bound counts, not how good it usually is.
+ * Decides whether a host's wall clock is accurate enough to serve as the time reference for a
+ * corridor's cycles. The decision uses the clock's error bound, not its typical accuracy.
  */
 
-/** Two districts may be apart by twice this. A band loses as much. In milliseconds. */
+/**
+ * Maximum clock error. Two districts can differ by twice this value, which narrows a green band by
+ * the same amount.
+ */
 export const BOUND_MS_MAX = 250;
 
-/** The places of the fields that `chronyc -c tracking` prints. */
+/** Field indices in the output of `chronyc -c tracking`. */
 const [REFERENCE, SYSTEM_TIME, ROOT_DELAY, ROOT_DISPERSION, LEAP_STATUS] = [0, 4, 10, 11, 13];
-/** The reference of a chronyd that follows its own clock (its directive `local`): nothing bounds it. */
+/**
+ * Reference id of a chronyd that follows its own clock (the `local` directive). The error of such a
+ * clock is unbounded.
+ */
 const ITSELF = '7F7F0101';
 
 /**
- * The greatest error of the host's time of day by the output of `chronyc -c tracking`, as the manual
- * of chronyc computes it. In milliseconds; null if the host is not synchronised.
+ * Computes the error bound of the host's clock, in milliseconds, from the output of `chronyc -c
+ * tracking`, using the formula in the chronyc manual. Returns null if the host is not synchronised.
  */
 export const boundOfChrony = (output: string): number | null => {
   const fields = output.trim().split(',');
@@ -23,6 +29,6 @@ export const boundOfChrony = (output: string): number | null => {
   return Number.isFinite(errorS) && fields.length > LEAP_STATUS ? errorS * 1000 : null;
 };
 
-/** Whether a corridor may rely on a time of day with this bound. */
+/** True if a clock with this error bound is accurate enough for a corridor. */
 export const isGoodReference = (boundMs: number | null): boundMs is number =>
   boundMs !== null && boundMs <= BOUND_MS_MAX;

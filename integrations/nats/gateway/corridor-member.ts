@@ -1,6 +1,6 @@
 /**
- * Lets a district take part in a corridor: runs the statechart `integrations/nats/corridor/corridor.ts` on the
- * observer of the district, the clock of this host, and the NATS server.
+ * Joins a district to a corridor. Connects the machine in `integrations/nats/corridor/corridor.ts`
+ * to the district's observer, the host's clock and the NATS server.
  */
 
 import { execFile } from 'node:child_process';
@@ -18,7 +18,7 @@ import { bytesOf, read } from '../messages.ts';
 import { subjectsOf, tokenOf } from '../subjects.ts';
 
 const LOOK_MS = 10_000;
-/** How long `chronyc` may take to answer. In milliseconds. */
+/** Timeout for the `chronyc` command. */
 const CHRONY_MS_MAX = 2_000;
 
 interface MemberOptions {
@@ -26,15 +26,19 @@ interface MemberOptions {
   readonly district: District;
   readonly observer: Observer;
   readonly connection: NatsConnection;
-  /** The greatest error of this host's clock. Without it, chrony is asked. In milliseconds. */
+  /**
+   * Error bound of this host's clock, in milliseconds. If omitted, the bound is read from chrony.
+   */
   readonly clockBound?: number;
   readonly tell: (text: string) => void;
 }
 
-/** What to tell when the district's part in the corridor changes. */
+/** The message to log when the corridor machine enters each state. */
 const PARTS = {
-  unsure: `the clock of this host is not known to be right within ${BOUND_MS_MAX} ms, so the district takes no part (see --clock-bound)`,
-  alone: 'no other district is heard',
+  unsure:
+    `the clock of this host is not known to be accurate to within ${BOUND_MS_MAX} ms, ` +
+    'so the district does not join the corridor (see --clock-bound)',
+  alone: 'no other district is reachable',
   proposing: 'this district proposes the plan',
   following: 'another district proposes the plan',
 };
@@ -61,7 +65,7 @@ export class CorridorMember {
     });
     this.#actor.on('corridor.adopt', ({ plan }) => void this.#adopt(plan));
     this.#actor.on('corridor.refuse', ({ by, problems }) =>
-      this.#tell(`the plan of ${by} does not fit: ${problems.join('; ')}`),
+      this.#tell(`rejected the plan proposed by ${by}: ${problems.join('; ')}`),
     );
     const all = connection.subscribe(subjectsOf('*').corridor(corridor), {
       callback: (_, { data }) => {
@@ -108,7 +112,7 @@ export class CorridorMember {
     this.#isAdopting = true;
     try {
       const { index } = await this.#options.observer.commit({ kind: 'plan.adopt', plan });
-      this.#tell(`plan ${plan.id} is agreed as entry ${index}`);
+      this.#tell(`plan ${plan.id} committed as entry ${index}`);
     } catch (error) {
       this.#tell((error as Error).message);
     }
@@ -128,7 +132,7 @@ const boundByChrony = async (): Promise<number | null> => {
     const { stdout } = await run('chronyc', ['-c', 'tracking'], { timeout: CHRONY_MS_MAX });
     return boundOfChrony(stdout);
   } catch {
-    // There is no chrony here, or it does not answer.
+    // chrony is not installed or did not respond.
     return null;
   }
 };

@@ -1,15 +1,19 @@
 /**
- * Hands the high-resolution logs of this host's intersections on to the centre, in parts that follow
- * each other. The last part in the stream says where to go on, after a restart, too.
+ * Forwards the high-resolution event logs of this host's intersections to the control centre in
+ * contiguous chunks. The last chunk in the stream determines where forwarding resumes, including
+ * after a restart.
  */
 
 import type { Teller } from '../district-report.ts';
 import { checks, type LogPart, PART_ROWS_MAX, read } from '../messages.ts';
 import type { StreamEngine } from './stream-engine.ts';
 
-/** How far back the first part begins at most. In milliseconds. */
+/** Maximum age of the events in the first chunk. */
 const BACK_MS_MAX = 24 * 3_600_000;
-/** After a longer silence it is looked whether the cabinet has deleted events. In milliseconds. */
+/**
+ * After a longer period without events, the forwarder checks whether the cabinet has deleted
+ * events.
+ */
 const QUIET_MS_MAX = 3_600_000;
 /** The interval between two rounds of forwarding. */
 const FORWARD_MS = 60_000;
@@ -37,7 +41,10 @@ interface ForwarderOptions {
   readonly tell: () => Teller;
 }
 
-/** Sends what is new of an intersection. Resolves when the centre can have all of it. */
+/**
+ * Forwards an intersection's new log events. Resolves when there are no more, or when a write
+ * fails.
+ */
 const forwardLog = async (
   intersection: string,
   { engine, logs, tell }: ForwarderOptions,
@@ -46,7 +53,8 @@ const forwardLog = async (
     const before = bytes && read(bytes, checks.log);
     const teller = tell();
     const sinceMs = before?.untilMs ?? teller.atMs - BACK_MS_MAX;
-    // What was before may still be written.
+    // Stop `lateMsMax` before the current time, because more recent events may not have been
+    // written yet.
     const wanted = { fromMs: sinceMs, untilMs: teller.atMs - logs.lateMsMax };
     const { events, untilMs } = await eventsBetween(logs, intersection, wanted);
     const [first] = events;
@@ -54,7 +62,8 @@ const forwardLog = async (
     const isLate = before !== undefined && first.at > sinceMs + QUIET_MS_MAX;
     const keptMs = isLate ? await logs.retainedSince(intersection) : 0;
     const lostMs = Math.max(0, keptMs - sinceMs);
-    // Nothing is known from before the first part, and of what the cabinet has deleted.
+    // Exclude the periods without data: before the first chunk, and where the cabinet deleted
+    // events.
     const fromMs = before ? sinceMs + lostMs : first.at;
     return {
       ...teller,
@@ -70,7 +79,7 @@ const forwardLog = async (
 
 interface Part {
   readonly events: readonly LoggedEvent[];
-  /** All events before this instant are in this part or an earlier one. */
+  /** All events before this time are in this chunk or an earlier one. */
   readonly untilMs: number;
 }
 
@@ -85,7 +94,7 @@ const eventsBetween = async (
     if (events.length > PART_ROWS_MAX) break;
   }
   if (events.length <= PART_ROWS_MAX) return { events, untilMs };
-  // Events of one instant stay together.
+  // Keep events with the same timestamp in the same chunk.
   const end = events[PART_ROWS_MAX]?.at ?? untilMs;
   return { events: events.filter(({ at }) => at < end), untilMs: end };
 };

@@ -1,7 +1,7 @@
 /**
- * Answers the operators at the centre for one district, and passes on their orders. The district
- * sees what it sees of any operator: a command that is checked, signed by the gateway's own key, and
- * agreed on through the log.
+ * Serves the queries of remote operators for one district, and forwards their orders. To the
+ * district, a forwarded order is an ordinary operator command: it is validated, signed with the
+ * gateway's own key and committed through the replicated log.
  */
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node';
@@ -21,29 +21,35 @@ import { OrderDesk, type Ordered, type SignedOrder, signedOrderSchema } from '..
 import { type Answers, type Question, questionSchema, tokenSchema } from '../questions.ts';
 import { subjectsOf, tokenOf } from '../subjects.ts';
 
-/** How long an answer waits for news, and how many may wait at one time. */
+/** Long-poll timeout, and the maximum number of concurrent long polls. */
 const NEWS_MS = 1_000;
 const WAITING_MAX = 200;
-/** While somebody follows, how often nodes are asked, and how long they then tell of changes. */
+/**
+ * While a client is following the district: the interval between surveys of the nodes, and how long
+ * the nodes report changes after each survey.
+ */
 const ASK_MS = 1_000;
 const FOLLOW_MS = 5_000;
-/** How long nodes may take to say how they are. In milliseconds. */
+/** Time to wait for the nodes to report their status. */
 const NODES_MS = 500;
-/** Where another gateway of the district takes orders, its answer comes first. In milliseconds. */
+/**
+ * A gateway that cannot accept orders delays its response by this long, so that a gateway that can
+ * accept them responds first.
+ */
 const OTHERS_FIRST_MS = 500;
 
-/** Everybody together. Whoever gets no answer asks again. */
+/** Rate limit for all clients together. Clients retry requests that were dropped. */
 const MESSAGES = { aSecond: 500, atOnce: 1_000 };
-/** Questions about everything, whose answers are long. */
+/** Rate limit for queries with large responses (`state` and `nodes`). */
 const LARGE_QUESTIONS = { aSecond: 10, atOnce: 30 };
 const ORDERS = { aSecond: 100, atOnce: 500 };
-/** Lines about refused orders. */
+/** Rate limit for log lines about rejected orders. */
 const LINES = { aSecond: 1, atOnce: 10 };
 
 const OPEN =
-  'WARNING: whoever reaches the server can order here, without a signature (--unsigned-orders)';
+  'WARNING: anyone who can reach the NATS server can send unsigned orders (--unsigned-orders)';
 
-/** What questions and orders have in common, also those of later versions. */
+/** Validates the fields that all queries and orders share, including those of future versions. */
 const headCheck = schemaCheck(
   Type.Object({ id: tokenSchema, gateway: Type.Optional(tokenSchema) }),
 );
@@ -52,10 +58,10 @@ const checks = { question: schemaCheck(questionSchema), order: schemaCheck(signe
 interface DeskOptions {
   readonly district: string;
   readonly connection: NatsConnection;
-  /** The name of this gateway, different for each run. */
+  /** The name of this gateway, unique for each run. */
   readonly gateway: string;
   readonly keys: Keyring | undefined;
-  /** Orders count without a signature, where the district has no key of operators. */
+  /** True if unsigned orders are accepted when the district has no operator key. */
   readonly isOpen: boolean;
   readonly tell: (text: string) => void;
 }
@@ -64,9 +70,10 @@ type Reply = Answers[keyof Answers] | { refusal: string; isBusy?: true };
 
 const STRANGE: Reply = {
   refusal:
-    'the gateway does not understand this: it is of another version, or the district refuses such a command',
+    'the gateway cannot parse the request: either it runs a different version, ' +
+    'or the command is invalid',
 };
-const BUSY: Reply = { refusal: 'the gateway has too much to do', isBusy: true };
+const BUSY: Reply = { refusal: 'the gateway is overloaded', isBusy: true };
 
 export class OperatorsDesk {
   readonly #options: DeskOptions;
@@ -87,26 +94,28 @@ export class OperatorsDesk {
     this.#orders = new OrderDesk({ district, keys, isOpen, nonce });
   }
 
-  /** Receives every event of the observer's bus, from before the district is found. */
+  /** Receives every event on the observer's bus, starting before the district is discovered. */
   record = (event: { readonly type: string }): void => {
     if (!this.#news.see(event as BusEvent)) return;
     for (const wake of this.#waiting) wake();
   };
 
-  /** The district is found. */
+  /** Starts serving requests. Called once the district has been discovered. */
   open(observer: Observer): void {
     const { district, isOpen, tell } = this.#options;
     const { ask, order } = subjectsOf(tokenOf(district));
     this.#serve(ask, checks.question, (question) => this.#replyTo(question, observer));
     this.#serve(order, checks.order, (signed) => this.#resultOf(signed, observer));
-    tell(this.#orders.objection(true) ?? (isOpen ? OPEN : 'operators at the centre can order'));
+    tell(
+      this.#orders.objection(true) ?? (isOpen ? OPEN : 'accepting orders from the control centre'),
+    );
   }
 
   close(): void {
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
   }
 
-  /** Answers every message on a subject that is for this gateway. */
+  /** Subscribes to a subject and responds to every request that is addressed to this gateway. */
   #serve<T>(subject: string, check: SchemaCheck<T>, reply: (content: T) => Promise<Reply>): void {
     const { connection, tell, gateway, keys } = this.#options;
     const take = async (message: Msg) => {
@@ -116,9 +125,11 @@ export class OperatorsDesk {
       await answer(message, content ? await reply(content) : STRANGE, { id: head.id, keys });
     };
     const callback = (error: Error | null, message: Msg) => {
-      if (error) tell(`operators at the centre are not heard: ${error.message}`);
+      if (error) tell(`cannot receive requests from the control centre: ${error.message}`);
       else if (this.#messages.take(realClock.now())) {
-        take(message).catch((thrown: Error) => tell(`no answer was sent: ${thrown.message}`));
+        take(message).catch((thrown: Error) =>
+          tell(`failed to send a response: ${thrown.message}`),
+        );
       }
     };
     this.#subscriptions.push(connection.subscribe(subject, { callback }));
@@ -138,7 +149,8 @@ export class OperatorsDesk {
       }
       case 'state': {
         const told = this.#news.told(['phases.tell', 'node.alarms'], realClock.now());
-        // They were told before the asker did anything.
+        // These statuses predate the client's commands, so mark them as query results, not as
+        // changes.
         const events = told.map((event) =>
           event.type === 'phases.tell' ? { ...event, moment: 'asked' as const } : event,
         );
@@ -173,11 +185,11 @@ export class OperatorsDesk {
     const nowMs = realClock.now();
     const refusal = this.#orders.refusal(order, { nowMs, state: observer.state() });
     if (refusal !== undefined) {
-      if (this.#lines.take(nowMs)) tell(`an order from the centre is refused: ${refusal}`);
+      if (this.#lines.take(nowMs)) tell(`rejected an order from the control centre: ${refusal}`);
       return { refusal };
     }
     if (!this.#ordersTaken.take(nowMs)) return BUSY;
-    tell(`ordered from the centre: ${textOf(order.command)}`);
+    tell(`order from the control centre: ${textOf(order.command)}`);
     try {
       return await follow(order.command, observer);
     } catch (error) {
@@ -186,7 +198,9 @@ export class OperatorsDesk {
     }
   }
 
-  /** Nodes tell their lamps as long as somebody wants to know. */
+  /**
+   * Renews the survey that makes the nodes report their lamp status while a client is following.
+   */
   #follow(observer: Observer): void {
     const nowMs = realClock.now();
     if (nowMs - this.#askedAtMs < ASK_MS) return;
@@ -194,7 +208,10 @@ export class OperatorsDesk {
     observer.survey(FOLLOW_MS);
   }
 
-  /** Resolves at the next event, or a moment later; with false if too many wait already. */
+  /**
+   * Waits for the next event or the long-poll timeout. Resolves to false if too many requests are
+   * already waiting.
+   */
   async #nextEvent(): Promise<boolean> {
     if (this.#waiting.size >= WAITING_MAX) return false;
     await new Promise<void>((resolve) => {
@@ -221,7 +238,7 @@ const follow = async (command: Ordered, observer: Observer): Promise<Reply> => {
 
 const textOf = (command: Ordered): string =>
   command.kind === 'alarm.acknowledge'
-    ? `${command.by} sees to ${command.about}`
+    ? `${command.by} acknowledges ${command.about}`
     : commandText(command);
 
 const passed = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

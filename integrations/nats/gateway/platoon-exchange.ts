@@ -1,7 +1,7 @@
 /**
- * Exchanges forecasts of platoons with the districts at the borders: `integrations/nats/border-forecasts.ts` on
- * the observer of the district, the clock of this host, and the NATS server. Nothing is stored, and
- * nothing waits for an answer.
+ * Exchanges platoon forecasts with neighbouring districts. Connects
+ * `integrations/nats/border-forecasts.ts` to the district's observer, the host's clock and the NATS
+ * server. Forecasts are fire-and-forget: they are neither stored nor acknowledged.
  */
 import type { NatsConnection, Subscription } from '@nats-io/transport-node';
 import type { GreenwaveNode } from '../../../actors/node.ts';
@@ -18,13 +18,13 @@ interface ExchangeOptions {
   readonly connection: NatsConnection;
 }
 
-/** Returns the function that ends it. */
+/** Starts the exchange and returns a function that stops it. */
 export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions): (() => void) => {
   const forecasts = new BorderForecasts(district);
   const own = subjectsOf(tokenOf(district.name));
   let isClosed = false;
   node.watch((emitted) => {
-    // Messages of nodes pass here, too.
+    // The watcher also receives messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
     for (const { district: to, message } of forecasts.tell(event, Date.now())) {

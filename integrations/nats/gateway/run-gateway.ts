@@ -17,14 +17,16 @@ import { OperatorsDesk } from './operators-desk.ts';
 import { exchangePlatoons } from './platoon-exchange.ts';
 import { StreamEngine } from './stream-engine.ts';
 
-/** How often nodes are asked for their alarms, and how long they answer. In milliseconds. */
+/**
+ * Interval between surveys of the nodes' alarms, and how long the nodes report after each survey.
+ */
 const ASK_MS = 10_000;
 const FOLLOW_MS = 30_000;
-/** The pause before the district is looked for again. In milliseconds. */
+/** Delay between attempts to discover the district. */
 const FIND_AGAIN_MS = 2_000;
 
 export interface GatewayRunOptions extends NatsOptions, Omit<Joining, 'onEvent' | 'onlyWatches'> {
-  /** How much the local server buffers until the control centre has fetched it. */
+  /** Size limit of the stream in which the local server buffers messages for the control centre. */
   readonly keptBytesMax: number;
   readonly acceptsUnsignedOrders: boolean;
   /** The event logs to forward, if any. */
@@ -44,7 +46,7 @@ export const runGateway = async (
   district: District,
   { keptBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,
 ): Promise<void> => {
-  report(`looks for ${options.nats}`);
+  report(`connecting to ${options.nats}`);
   const connection = await connectToNats(options, {
     name: `greenwave city ${district.name}`,
     isPatient: true,
@@ -54,7 +56,8 @@ export const runGateway = async (
     connection,
     district: district.name,
     keptBytesMax,
-    tell: (trouble) => report(trouble === undefined ? 'the server keeps events' : trouble),
+    tell: (trouble) =>
+      report(trouble === undefined ? 'the NATS server is storing events' : trouble),
   });
   const name = randomUUID();
   const gateway = new Gateway({
@@ -82,7 +85,7 @@ export const runGateway = async (
   await untilFound(report, () =>
     withObserver(district, joining, async (observer) => {
       const { node } = observer;
-      report(`${district.name} is found`);
+      report(`discovered district ${district.name}`);
       gateway.open(() => node.stateOf('replica')?.context as Replica | undefined);
       desk.open(observer);
       const ask = () => node.survey(FOLLOW_MS, { alarms: true });
@@ -113,7 +116,9 @@ export const runGateway = async (
   );
 };
 
-/** The district may start after its gateway, or have no leader for a while. */
+/**
+ * Retries joining the district, which may start after its gateway or temporarily have no leader.
+ */
 const untilFound = async (
   report: (text: string) => void,
   join: () => Promise<void>,

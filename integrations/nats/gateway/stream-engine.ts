@@ -1,12 +1,13 @@
 /**
- * The streams of a district in a NATS server. Each thing is written once: the server accepts an
- * event only while its subject is empty, and of two parts of a log that follow the same part only
- * one. So a gateway that starts again, or a second one, adds nothing twice, and needs no file to
- * know what it has sent.
+ * Stores a district's messages in JetStream streams. Writes are idempotent: the server accepts an
+ * event only if its subject is empty, and accepts only one of two log chunks that follow the same
+ * chunk. A restarted or second gateway therefore creates no duplicates, and needs no local file to
+ * track its progress.
  *
- * Rejected: `Nats-Msg-Id` for events, by which a server drops what it has seen in the last minutes.
- * A gateway that is cut off for longer would send again what had arrived. For logs it is enough,
- * because each part is made from the last one that the server has.
+ * Rejected alternative: deduplicating events with `Nats-Msg-Id`. The server's duplicate window
+ * covers only the last few minutes, so a gateway that is disconnected for longer would store events
+ * twice. `Nats-Msg-Id` is sufficient for logs, because each chunk is built from the last chunk on
+ * the server.
  */
 import {
   JetStreamApiError,
@@ -19,19 +20,19 @@ import type { Engine } from '../gateway.ts';
 import { bytesOf, type CityEvent, checks, read, type Summary } from '../messages.ts';
 import { streamsOf, subjectsOf, tokenOf } from '../subjects.ts';
 
-/** How long the server may take to answer. In milliseconds. */
+/** Timeout for JetStream requests. */
 const ANSWER_MS_MAX = 5_000;
-/** How long the district keeps its events for the centre. In nanoseconds. */
+/** How long the district's server retains events for the control centre. */
 const KEPT_NS = 14 * 24 * 3_600 * 1e9;
-/** The server's code for “somebody else has written there”. */
+/** JetStream error code for "wrong last sequence": the subject already has a message. */
 const WRITTEN = 10_071;
 
 interface EngineOptions {
   readonly connection: NatsConnection;
   readonly district: string;
-  /** How much the server may keep for the centre. In bytes. */
+  /** Size limit of the stream that buffers events and logs for the control centre. */
   readonly keptBytesMax: number;
-  /** Is told of trouble, and with undefined of its end. */
+  /** Called with an error message when the server fails, and with undefined when it recovers. */
   readonly tell: (trouble: string | undefined) => void;
 }
 
@@ -80,8 +81,8 @@ export class StreamEngine implements Engine {
   };
 
   /**
-   * Adds what follows the last message on the subject of a log: `next` gets that message, and gives
-   * the next one, or undefined if there is nothing new. Resolves to whether something was written.
+   * Appends a chunk to an intersection's log. `next` receives the last stored chunk and returns the
+   * next chunk, or undefined if there is nothing new. Resolves to true if a chunk was stored.
    */
   async append(
     intersection: string,
@@ -91,8 +92,9 @@ export class StreamEngine implements Engine {
     try {
       const last = await this.#lastOn(streamsOf(this.#options.district).past, subject);
       const message = await next(last?.data);
-      // Of two gateways that know the same last part, the server takes one. It is not told which part
-      // to expect: that would go on to the centre's server, whose stream has other numbers.
+      // If two gateways append after the same chunk, the message id makes the server keep only one.
+      // An expected-sequence header is not used, because it would be copied to the control centre's
+      // stream, which has different sequence numbers.
       const msgID = `${subject} after ${last?.seq ?? 0}`;
       return message !== undefined && (await this.#add(subject, message, { msgID }));
     } catch (error) {
@@ -107,7 +109,10 @@ export class StreamEngine implements Engine {
     return manager.streams.getMessage(stream, { last_by_subj: subject });
   }
 
-  /** Writes unless somebody else has done so. Resolves to whether the server has it. */
+  /**
+   * Publishes a message unless it is already stored. Resolves to true if the server has the
+   * message.
+   */
   async #add(
     subject: string,
     message: object,
@@ -127,7 +132,7 @@ export class StreamEngine implements Engine {
     return true;
   }
 
-  /** Makes the streams, unless they are there. */
+  /** Creates the streams if they do not exist. */
   async #open(): Promise<void> {
     if (this.#isOpen) return;
     const { district, keptBytesMax } = this.#options;
@@ -145,7 +150,7 @@ export class StreamEngine implements Engine {
       subjects: [summary, map],
       max_msgs_per_subject: 1,
     });
-    // The centre finds the streams through the domain of this server.
+    // The control centre locates the streams by this server's JetStream domain.
     this.#domain = (await manager.getAccountInfo()).domain;
     this.#isOpen = true;
   }

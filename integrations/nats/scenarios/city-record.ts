@@ -1,10 +1,13 @@
-/** What the nodes of a simulated district have told: whom they see, and what was committed when. */
+/**
+ * Records the journal events of a simulated district: each node's membership view, and the commit
+ * time of each log entry.
+ */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { City } from '../../../simulation/district/city.ts';
 import { eventOfEntry } from '../district-report.ts';
 
-/** An entry that the centre should know, and when it was committed. */
+/** A log entry that the control centre should receive, with its commit time. */
 export interface ToldEntry {
   readonly id: string;
   readonly atMs: number;
@@ -12,18 +15,18 @@ export interface ToldEntry {
 
 type Told = Extract<JournalLine, { kind: 'fact' }>['event'];
 
-/** What the nodes have told of their groups, their views and the log. */
+/** Tracks the cluster, the membership view and the committed entries of each simulated node. */
 export class CityRecord {
   readonly #city: City;
   readonly #entries = new Map<string, ToldEntry & { readonly group: string }>();
-  /** What each node has said of its group and its view since its start. */
+  /** The bootstrap and membership events of each node since its last start. */
   readonly #facts = new Map<string, Told[]>();
 
   constructor(city: City) {
     this.#city = city;
   }
 
-  /** The entries of the group in which most nodes are. */
+  /** The entries of the cluster that contains the most running nodes. */
   get entries(): ToldEntry[] {
     const groups = this.#city.running().map((node) => this.groupOf(node));
     const count = (group: string) => groups.filter((one) => one === group).length;
@@ -43,7 +46,7 @@ export class CityRecord {
   hear = (line: JournalLine): void => {
     if (line.kind !== 'fact') return;
     const { node, event } = line;
-    // It is the first fact of each start.
+    // `wire.opened` is the first event after each start of a node.
     if (event.type === 'wire.opened') this.#facts.set(node, []);
     if (event.type === 'genesis.formed' || event.type.startsWith('membership.')) {
       this.#facts.set(node, [...this.factsOf(node), event]);

@@ -1,6 +1,7 @@
 /**
- * A simulated district with two gateways to its city, which fail as everything else does. In the end
- * the centre has every event once, and whatever no gateway saw lies within a gap that is named.
+ * Simulates a district with two gateways, and injects faults into the nodes, the gateways and the
+ * NATS server. Checks at the end that the control centre has every event exactly once, and that
+ * every missing event falls within a reported monitoring gap.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -18,12 +19,12 @@ import { CityRecord, type ToldEntry } from './city-record.ts';
 import { GatewayRuns } from './gateway-runs.ts';
 import { SimulatedEngine } from './simulated-engine.ts';
 
-/** How often plans and orders are proposed. In virtual milliseconds. */
+/** Intervals between proposed plans and between operator orders, in virtual time. */
 const PLAN_MS = 20_000;
 const ORDERS_MS = 20_000;
-/** The centre has everything so soon after the last fault. In virtual milliseconds. */
+/** Virtual time after the last fault within which the control centre must have all events. */
 const SETTLED_MS = 240_000;
-/** How much later than the first node another one may know of a commit. In virtual milliseconds. */
+/** Maximum virtual time by which a node may learn of a commit later than the first node. */
 const LATE_MS = 5_000;
 const PROGRESS_MS = 30_000;
 
@@ -32,7 +33,7 @@ export interface DistrictInCityOptions {
   readonly nodes: number;
   readonly durationMs: number;
   readonly faults: FaultLevel;
-  /** Whether the district has gateways; its lamps do not depend on it. */
+  /** Whether the district has gateways. Its signals behave the same either way. */
   readonly isInCity?: boolean;
   /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
   readonly reference?: boolean | undefined;
@@ -43,13 +44,13 @@ export interface DistrictInCityOptions {
 export interface CityOutcome {
   readonly seed: number;
   readonly virtualSeconds: number;
-  /** Events at the centre, and those of them that name a gap. */
+  /** Number of events at the control centre, and how many of them report a monitoring gap. */
   readonly events: number;
   readonly gaps: number;
-  /** How often the server was away, full, slow or cut off from the centre. */
+  /** Number of times the server was down, full, slow or disconnected from the control centre. */
   readonly outages: number;
   readonly gatewayStarts: number;
-  /** What the centre lacks or has twice; empty if all is well. */
+  /** Events that are missing or duplicated at the control centre. Empty if the check passed. */
   readonly problems: readonly string[];
   readonly violations: readonly Violation[];
 }
@@ -104,7 +105,7 @@ export const simulateDistrictInCity = async (
   };
 };
 
-/** Events that the centre has twice, or lacks although no gap is named. */
+/** Finds events that the control centre has twice, or is missing outside any reported gap. */
 const problemsIn = (
   { atCentre: events, sinceMs }: SimulatedEngine,
   entries: readonly ToldEntry[],
@@ -114,9 +115,12 @@ const problemsIn = (
   const isNamed = ({ atMs }: ToldEntry) =>
     gaps.some((gap) => (gap.sinceMs ?? gap.atMs) - LATE_MS <= atMs && atMs <= gap.atMs + LATE_MS);
   return [
-    ...(ids.size < events.length ? ['the centre has an event twice'] : []),
+    ...(ids.size < events.length ? ['the control centre has a duplicate event'] : []),
     ...entries
       .filter((entry) => entry.atMs > sinceMs && !ids.has(entry.id) && !isNamed(entry))
-      .map(({ id, atMs }) => `the centre lacks "${id}", committed at ${Math.round(atMs)} ms`),
+      .map(
+        ({ id, atMs }) =>
+          `the control centre is missing "${id}", committed at ${Math.round(atMs)} ms`,
+      ),
   ];
 };

@@ -1,4 +1,4 @@
-/** A gateway of a simulated district that ends at times, and starts again at another node. */
+/** A simulated gateway that crashes at random times and restarts on a randomly chosen node. */
 
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -8,7 +8,7 @@ import { Gateway } from '../gateway.ts';
 import type { CityRecord } from './city-record.ts';
 import type { SimulatedEngine } from './simulated-engine.ts';
 
-/** How long a gateway runs, and how long it stays away. In virtual milliseconds. */
+/** Maximum uptime and maximum downtime of a gateway, in virtual time. */
 const RUN_MS_MAX = 600_000;
 const AWAY_MS_MAX = 90_000;
 const HEALED_MS = 1_000;
@@ -38,12 +38,12 @@ export class GatewayRuns {
 
   hear = (line: JournalLine): void => {
     if (line.kind !== 'fact' || line.node !== this.#node) return;
-    // Its node has started again, so the observer beside it lost its connection.
+    // The node has restarted, so the gateway's observer on that node has lost its connection.
     if (line.event.type === 'wire.opened') this.#end();
     else this.#gateway?.record({ ...line.event, at: this.#place.city.now() } as never);
   };
 
-  /** From now on it goes on. */
+  /** Ends fault injection for this gateway. */
   heal(): void {
     this.#isHealed = true;
   }
@@ -61,7 +61,7 @@ export class GatewayRuns {
       node === undefined
         ? undefined
         : (city.place(node).stateOf('replica')?.context as Replica | undefined);
-    // An observer is in when it knows a leader and the state.
+    // An observer has joined once it knows the leader and the replicated state.
     const { leader = null, state } = follow() ?? {};
     if (node === undefined || leader === null || !state || state.voters.length === 0) {
       this.#startLater();
@@ -92,7 +92,7 @@ export class GatewayRuns {
   }
 }
 
-/** Timers of the city's clock, as XState wants them. */
+/** Adapts the simulation's virtual clock to XState's clock interface. */
 const timersOf = (city: City) => ({
   setTimeout: (act: () => void, ms: number) => {
     const timer = { isCleared: false };

@@ -14,7 +14,7 @@ export interface CitySimulationOptions extends Omit<DistrictInCityOptions, 'prog
   readonly onProgress: (district: number, nowMs: number, untilMs: number) => void;
 }
 
-/** The sums over all districts. `problems` includes the invariant violations. */
+/** Totals over all districts. `problems` includes the invariant violations. */
 export interface CityTotals extends Omit<CityOutcome, 'violations'> {
   readonly districts: number;
 }

@@ -1,6 +1,7 @@
 /**
- * The NATS server beside a simulated district, and the centre behind it. It is away, full or slow at
- * times, loses answers, and its link to the centre is cut, as a seed says.
+ * Simulates a district's NATS server and the control centre that sources from it. Depending on the
+ * seed, the server is at times down, full or slow, loses responses, or is disconnected from the
+ * control centre.
  */
 
 import type { City } from '../../../simulation/district/city.ts';
@@ -10,7 +11,7 @@ import type { CityEvent, DistrictMap, Summary } from '../messages.ts';
 
 const STATES = ['well', 'well', 'away', 'full', 'slow', 'cut'] as const;
 type State = (typeof STATES)[number];
-/** How long a state lasts at most, and an answer takes. In milliseconds. */
+/** Maximum duration of a server state, and maximum response times. */
 const STATE_MS_MAX = 90_000;
 const ANSWER_MS_MAX = 300;
 const SLOW_MS_MAX = 20_000;
@@ -18,10 +19,12 @@ const TIMEOUT_MS = 5_000;
 const LOST_ANSWERS = 0.1;
 
 export class SimulatedEngine implements Engine {
-  /** What the centre has, in the order in which it came. */
+  /** The events that the control centre has received, in arrival order. */
   readonly atCentre: CityEvent[] = [];
   outages = 0;
-  /** When the first summary came. Before, the city knew nothing of the district. */
+  /**
+   * Time of the first summary. Before that time, the control centre was unaware of the district.
+   */
   sinceMs = Number.POSITIVE_INFINITY;
   readonly #city: City;
   readonly #draw: Random;
@@ -61,14 +64,14 @@ export class SimulatedEngine implements Engine {
     this.#answer(found === undefined, () => done(found));
   };
 
-  /** Ends all faults for good. */
+  /** Ends fault injection permanently. */
   heal(): void {
     this.#isHealed = true;
     this.#state = 'well';
     this.#source();
   }
 
-  /** The centre fetches what it does not have. */
+  /** Copies new events to the control centre, unless the link is down. */
   #source(): void {
     if (this.#state === 'cut') return;
     this.atCentre.push(...this.#kept.slice(this.atCentre.length));

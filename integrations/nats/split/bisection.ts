@@ -1,18 +1,21 @@
 /**
- * Cuts a part of a city in two along links that couple little.
+ * Bisects a set of intersections so that the links across the cut have little coupling.
  *
- * A straight line finds rivers, railways and parks: of many lines in several directions, the best few
- * are taken. Then intersections beside the cut change sides one by one, those that gain most first,
- * and also when the cut gets worse for a while (Fiduccia and Mattheyses, 1982).
+ * Straight cuts tend to follow rivers, railways and parks, so the algorithm first tries many lines
+ * in several directions and keeps the best few. It then refines each cut by moving intersections
+ * across one at a time, highest gain first, and accepts moves that temporarily worsen the cut
+ * (Fiduccia and Mattheyses, 1982).
  */
 
-/** An intersection, with what couples it to others by their places in the list. */
+/**
+ * An intersection in the coupling graph. `coupled` maps each neighbour's index to the edge weight.
+ */
 export interface Place {
   readonly position: readonly [x: number, y: number];
   readonly coupled: ReadonlyMap<number, number>;
 }
 
-/** How many places the first half may have. */
+/** Minimum and maximum number of vertices in the first half. */
 interface Range {
   readonly least: number;
   readonly most: number;
@@ -20,11 +23,11 @@ interface Range {
 
 const DIRECTIONS = 12;
 const LINES_REFINED = 3;
-/** So many moves in a row without a better cut end a pass. */
+/** A refinement pass ends after this many consecutive moves without improvement. */
 const PATIENCE = 60;
 const PASSES_MAX = 10;
 
-/** The two halves, each in the order of `members`. The same input always gives the same halves. */
+/** Returns the two halves, each in the order of `members`. The result is deterministic. */
 export const bisect = (
   places: readonly Place[],
   members: readonly number[],
@@ -44,13 +47,13 @@ export const bisect = (
   ];
 };
 
-/** One half, and the coupling that is lost between the two. */
+/** A bisection: the vertices of the first half, and the total coupling across the cut. */
 interface Cut {
   readonly first: ReadonlySet<number>;
   readonly cut: number;
 }
 
-/** The best line that is square to a direction. */
+/** Finds the best straight cut perpendicular to a direction. */
 const bestLine = (
   places: readonly Place[],
   members: readonly number[],
@@ -85,7 +88,7 @@ const refined = (
 ): Cut => {
   const within = new Set(members);
   const first = new Set(line.first);
-  /** What the cut loses when a place changes sides. */
+  /** Returns the reduction in cut weight if a vertex moves to the other half. */
   const gainOf = (place: number): number => {
     let gain = 0;
     for (const [near, coupling] of places[place]?.coupled ?? []) {
@@ -100,13 +103,14 @@ const refined = (
   for (let pass = 0; pass < PASSES_MAX; pass += 1) {
     const moved: number[] = [];
     const gains = new Map(members.map((place) => [place, gainOf(place)] as const));
-    // Only who is coupled over the cut can gain. What is deep inside is looked at when its time comes.
+    // Only vertices with an edge across the cut can gain. Interior vertices become candidates when
+    // a neighbour moves.
     const open = new Set(members.filter((place) => isAtCut(places, place, { within, first })));
     let now = cut;
     let best = { cut, moves: 0 };
     while (open.size > 0 && moved.length - best.moves < PATIENCE) {
       const place = mostGaining(open, gains, {
-        // A half may be too small or too large for one move.
+        // Allow the size limits to be exceeded by one vertex between moves.
         canLeave: first.size > least - 1,
         canEnter: first.size < most + 1,
         first,

@@ -1,18 +1,22 @@
 /**
- * How much two neighbouring intersections gain from being run together: the more vehicles can come
- * from one to the other, and the shorter the street, the more arrive as a platoon. This is the
- * coupling index of signal engineers (volume by length), with the capacity of the link as its volume:
- * a district file has no counts, but engineers gave more lanes and more green where more traffic is.
+ * Estimates how much two adjacent intersections benefit from coordination. The more vehicles can
+ * travel between them and the shorter the street, the more vehicles arrive in platoons. This is the
+ * coupling index of traffic engineering (volume divided by length), with the link's capacity in
+ * place of its volume: a district file has no traffic counts, but busier streets are usually given
+ * more lanes and more green time.
  */
 import type { Intersection, Link, Program } from '../../../protocol/district/district.ts';
 import { litBy } from '../../../protocol/district/queries.ts';
 
-/** Signals that run by one cycle are a corridor already. */
+/** Extra weight for signals with the same cycle length, which already form a corridor. */
 const CORRIDOR_FACTOR = 2;
-/** The share of green where no program says it. */
+/** Default green share, used if no signal program specifies one. */
 const GREEN_SHARE_USUAL = 0.4;
 
-/** The coupling of a link between two intersections. It compares links of one city, and has no unit. */
+/**
+ * Computes the coupling of a link between two intersections. The value is unitless and is
+ * meaningful only for comparing links within one city.
+ */
 export const couplingOf = (
   { lengthM, lanes = 1, toGroups = [] }: Link,
   from: Intersection,

@@ -37,17 +37,22 @@ const assertValid = (district: DistrictFile, file: string): void => {
   const result = checkDistrict(district);
   if (!('problems' in result)) return;
   const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
-  throw new OperatorError(`${file} makes no sound ${district.name}:\n${list.join('\n')}`);
+  throw new OperatorError(
+    `splitting ${file} produces an invalid district ${district.name}:\n${list.join('\n')}`,
+  );
 };
 
 const fileNameOf = ({ name }: DistrictFile): string =>
   `${name.replaceAll(/[\s/\\:*?"<>|\p{Cc}]+/gu, '_')}.json`;
 
-/** Districts of an earlier split would overlap with the new ones. */
+/**
+ * Rejects a directory with files from an earlier split, which would overlap with the new districts.
+ */
 const assertNoStaleFiles = (folder: string, files: ReadonlyMap<string, unknown>): void => {
   const first = readdirSync(folder).find((name) => name.endsWith('.json') && !files.has(name));
   if (first === undefined) return;
   throw new OperatorError(
-    `${folder} has ${first}, which is none of the new districts; name an empty folder, or remove the files of the last split`,
+    `${folder} contains ${first}, which is not one of the new districts; ` +
+      'specify an empty directory, or remove the files of the previous split',
   );
 };

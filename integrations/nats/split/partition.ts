@@ -1,15 +1,18 @@
 /**
- * Parts a city into districts of about the same size, by halves. Each cut leaves room for those
- * after it.
+ * Partitions a city into districts of similar size by recursive bisection. Each cut leaves slack in
+ * the size limits for later cuts.
  */
 import { bisect, type Place } from './bisection.ts';
 
-/** Full districts leave no choice where to cut, and no room for new signals. */
+/**
+ * Target size as a fraction of the maximum. Full districts would leave no choice of cut and no
+ * capacity for new signals.
+ */
 const FILL = 0.9;
-/** The smallest district, as a part of the mean. */
+/** Minimum district size, as a fraction of the mean size. */
 const SMALLEST = 0.75;
 
-/** The places of each district. `most`: how many it may have. */
+/** Returns the vertex indices of each district. `most` is the maximum district size. */
 export const partition = (places: readonly Place[], most: number): number[][] => {
   const all = places.map((_, k) => k);
   if (all.length <= most) return [all];
@@ -37,14 +40,14 @@ interface Sizes {
   readonly most: number;
 }
 
-/** How many places the first half may have, so that both can be parted further. */
+/** Returns the size range for the first half that allows both halves to be partitioned further. */
 const rangeOf = (count: number, { into, least, most }: Sizes) => {
   const [first, second] = [Math.floor(into / 2), Math.ceil(into / 2)];
   const bounds = {
     least: Math.max(first * least, count - second * most),
     most: Math.min(first * most, count - second * least),
   };
-  // Later cuts need room, too.
+  // Narrow the range towards an even split, to leave slack for later cuts.
   const even = (count * first) / into;
   const middle = {
     least: Math.ceil((bounds.least + even) / 2),

@@ -1,6 +1,6 @@
 /**
- * Makes districts of a city: files that stand alone, each with its part of the plans, and with the
- * streets that lead over its borders.
+ * Splits a city into self-contained district files. Each file contains the district's share of the
+ * plans and the streets that cross its borders.
  */
 import type { Border, DistrictFile, Link } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
@@ -12,11 +12,14 @@ import { partition } from './partition.ts';
 
 export interface Split {
   readonly districts: readonly DistrictFile[];
-  /** The part of the coupling of all links that lies on borders. */
+  /** The fraction of the total link coupling that crosses district borders. */
   readonly lostCoupling: number;
 }
 
-/** `most`: how many intersections a district may have. The same city always gives the same districts. */
+/**
+ * Splits a city into districts of at most `maxIntersections` intersections. The result is
+ * deterministic.
+ */
 export const splitCity = (city: DistrictFile, most: number): Split => {
   const { intersections, links = [] } = city;
   const places = new Map(intersections.map(({ id }, k) => [id, k]));
@@ -53,7 +56,7 @@ const districtsOf = (
   const { $schema, expect, links: _links, borders: _borders, ...others } = city;
   const names = parts.map((_, k) => nameOf(name, k, parts.length));
   const streets = streetsOf(city, names, owners);
-  // Without numbers of its own, each district would count from 1.
+  // Assign device numbers across the whole city; otherwise each district would number from 1.
   const { intersections: numbers } = numbersOf({ intersections });
   return parts.map((part, k) => {
     const members = part.flatMap((place) => intersections[place] ?? []);
@@ -82,7 +85,7 @@ const districtsOf = (
 
 const NAME_MAX = 64;
 
-/** `town-07`, within the length of names. */
+/** Builds a district name such as `town-07`, truncating the city name to fit the length limit. */
 const nameOf = (city: string, place: number, count: number): string => {
   if (count === 1) return city;
   const end = `-${`${place + 1}`.padStart(`${count}`.length, '0')}`;
@@ -90,8 +93,9 @@ const nameOf = (city: string, place: number, count: number): string => {
 };
 
 /**
- * Names keep districts apart already. With addresses of their own, switches do not send the
- * multicast of one to the hosts of another.
+ * Assigns each district its own multicast address. District names already separate the clusters,
+ * but separate addresses stop switches from forwarding one district's multicast traffic to another
+ * district's hosts.
  */
 const discoveryOf = (place: number, given: Partial<Discovery> = {}): Discovery => {
   const { address, ...ports } = { ...discoveryDefault, ...given };
@@ -105,7 +109,10 @@ interface Streets {
   readonly borders: Border[];
 }
 
-/** The streets of each district. One whose end is unknown stays with the other end. */
+/**
+ * Assigns links and borders to districts. A link with one unknown end goes to the district of its
+ * other end.
+ */
 const streetsOf = (
   { links = [], borders = [] }: DistrictFile,
   names: readonly string[],
