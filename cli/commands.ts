@@ -1,6 +1,6 @@
 /**
- * The commands of `greenwave`, in the groups and the order in which its help names them. Each is
- * loaded when it is called: all of them together are hundreds of modules.
+ * The subcommands of `greenwave`, grouped and ordered as in the help output. Each subcommand is
+ * loaded on demand, because together they import hundreds of modules.
  */
 import type { DocumentedCommand } from './options/documented-command.ts';
 
@@ -24,183 +24,181 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'lamps',
-      description: 'Drive the lamps of intersections, and refuse every unsafe command',
+      description: 'Run the lamp drivers, which switch the lamps and reject unsafe commands',
       import: async () => (await import('./commands/lamps.ts')).lampsCommand,
     },
   ],
   'Operate a running district': [
     {
       name: 'status',
-      description: 'Show which nodes are running, who leads, and what each has agreed on',
+      description: 'Show the running nodes, the leader and the commit index of each node',
       import: async () => (await import('./commands/status.ts')).statusCommand,
     },
     {
       name: 'watch',
-      description: 'Show a running district in the browser, without changing anything',
+      description: 'Show a running district in a read-only web UI',
       import: async () => (await import('./commands/watch.ts')).watchCommand,
     },
     {
       name: 'metrics',
-      description: 'Serve the figures of this host’s nodes and lamp drivers to Prometheus',
+      description: 'Serve Prometheus metrics for the nodes and lamp drivers on this host',
       import: async () => (await import('./commands/metrics.ts')).metricsCommand,
     },
     {
       name: 'rsmp',
-      description: 'Connect a running district to a control room that speaks RSMP',
+      description: 'Connect a running district to an RSMP supervisor',
       import: async () => (await import('./commands/rsmp.ts')).rsmpCommand,
     },
     {
       name: 'city',
-      description: 'Join a running district to its city, over NATS',
+      description: 'Connect a running district to its city over NATS',
       import: async () => (await import('./commands/city.ts')).cityCommand,
     },
     {
       name: 'centre',
-      description: 'Show all districts of a city on one page, over NATS',
+      description: 'Show all districts of a city in one web UI, over NATS',
       import: async () => (await import('./commands/centre.ts')).centreCommand,
     },
     {
       name: 'rsmp-supervisor',
-      description: 'Be a small control room that speaks RSMP, for tests',
+      description: 'Run a minimal RSMP supervisor for testing',
       import: async () => (await import('./commands/rsmp-supervisor.ts')).rsmpSupervisorCommand,
     },
     {
       name: 'event-log',
-      description: 'Read the event log of an intersection on this host, or serve it to others',
+      description: 'Print or serve the event log of an intersection on this host',
       import: async () => (await import('./commands/event-log.ts')).eventLogCommand,
     },
     {
       name: 'plan',
-      description: 'Give a running district a signal plan, and show where it took effect',
+      description: 'Apply a signal plan to a running district, and show where it took effect',
       import: async () => (await import('./commands/plan.ts')).planCommand,
     },
     {
       name: 'timetable',
-      description: 'Show or change when which signal plan begins',
+      description: 'Show or change the time-of-day schedule of signal plans',
       import: async () => (await import('./commands/timetable.ts')).timetableCommand,
     },
     {
       name: 'order',
-      description:
-        'Let intersections flash, go dark or be controlled by hand, until further notice',
+      description: 'Override intersections with yellow flash, dark mode or manual control',
       import: async () => (await import('./commands/order.ts')).orderCommand,
     },
     {
       name: 'contract',
-      description: 'Change the timing of a running district',
+      description: 'Change the cluster configuration (timing parameters) of a running district',
       import: async () => (await import('./commands/contract.ts')).contractCommand,
     },
     {
       name: 'preempt',
-      description: 'Give green to an emergency vehicle, at one intersection or along a route',
+      description: 'Preempt one intersection or a route for an emergency vehicle',
       import: async () => (await import('./commands/preempt.ts')).preemptCommand,
     },
     {
       name: 'priority',
-      description: 'Give a bus or tram an earlier or longer green, within the plan',
+      description: 'Request an early or extended green for a bus or tram, within the plan',
       import: async () => (await import('./commands/priority.ts')).priorityCommand,
     },
     {
       name: 'call',
-      description: 'Press the push button of a pedestrian crossing, at the cabinet on this host',
+      description: 'Place a pedestrian call at the cabinet on this host',
       import: async () => (await import('./commands/call.ts')).callCommand,
     },
     {
       name: 'clear',
-      description: 'Let an intersection that flashes after a fault go back to work',
+      description: 'Clear the fault of an intersection that is latched to flashing',
       import: async () => (await import('./commands/clear.ts')).clearCommand,
     },
     {
       name: 'acknowledge',
-      description: 'Say that you see to a standing alarm',
+      description: 'Acknowledge an active alarm',
       import: async () => (await import('./commands/acknowledge.ts')).acknowledgeCommand,
     },
     {
       name: 'key',
-      description: 'Make the keys of a district (key FILE), or replace them (key rotate FILE...)',
+      description: 'Create the keys of a district (key FILE) or rotate them (key rotate FILE...)',
       import: async () => (await import('./commands/key.ts')).keyCommand,
     },
     {
       name: 'recover',
-      description: 'Found a new cluster from one store, when most voters are lost for good',
+      description: 'Create a new cluster from one store after losing a majority of voters',
       import: async () => (await import('./commands/recover.ts')).recoverCommand,
     },
   ],
-  'Measure signals': [
+  'Measure signal performance': [
     {
       name: 'measures',
-      description: 'Compute performance measures from the event logs of any controllers',
+      description: 'Compute performance measures from the event logs of any controller',
       import: async () => (await import('./commands/measures.ts')).measuresCommand,
     },
   ],
   'Simulate and test': [
     {
       name: 'drive',
-      description:
-        'Control the traffic of a SUMO scenario in virtual time, and measure delay and stops',
+      description: 'Run a SUMO scenario in virtual time, and measure delay and stops',
       import: async () => (await import('./commands/drive.ts')).driveCommand,
     },
     {
       name: 'bench-traffic',
-      description: 'Compare all kinds of control, and SUMO’s own, on a folder of SUMO scenarios',
+      description: 'Compare all control modes, including SUMO’s, on a set of SUMO scenarios',
       import: async () => (await import('./commands/bench-traffic.ts')).benchTrafficCommand,
     },
     {
       name: 'import',
-      description: 'Make a district file of a SUMO network, a map or Synchro’s data',
+      description: 'Create a district file from a SUMO network, a map or Synchro data',
       import: async () => (await import('./commands/import.ts')).importCommand,
     },
     {
       name: 'export',
-      description: 'Write a district for other programs: its signal programs for SUMO, or its map',
+      description: 'Export a district as SUMO signal programs or as a GeoJSON map',
       import: async () => (await import('./commands/export.ts')).exportCommand,
     },
     {
       name: 'split',
-      description: 'Cut a city into districts that each fit a network segment',
+      description: 'Split a city into districts that each fit in one network segment',
       import: async () => (await import('./commands/split.ts')).splitCommand,
     },
     {
       name: 'simulate',
-      description: 'Run many nodes in virtual time, with faults drawn from a seed',
+      description: 'Simulate many nodes in virtual time, with seeded random faults',
       import: async () => (await import('./commands/simulate.ts')).simulateCommand,
     },
     {
       name: 'check',
-      description: 'Search models of a few nodes exhaustively for broken rules',
+      description: 'Model-check small clusters exhaustively for invariant violations',
       import: async () => (await import('./commands/check.ts')).checkCommand,
     },
     {
       name: 'conform',
-      description: 'Test whether a node, in any language, keeps the protocol (docs/protocol.md)',
+      description: 'Test any node implementation for protocol conformance (docs/protocol.md)',
       import: async () => (await import('./commands/conform.ts')).conformCommand,
     },
   ],
   Develop: [
     {
       name: 'inspect',
-      description:
-        'Show live statecharts of nodes that run with --inspect, in the Stately inspector',
+      description: 'Show live statecharts in the Stately inspector, for nodes run with --inspect',
       import: async () => (await import('./commands/inspect.ts')).inspectCommand,
     },
     {
       name: 'generate',
-      description: 'Write tests for XState machines, made from the machines themselves',
+      description: 'Generate tests from XState machine definitions',
       import: async () => (await import('./commands/generate.ts')).generateCommand,
     },
     {
       name: 'schema',
-      description: 'Write the JSON Schemas of district file, messages, journal and lamp lines',
+      description:
+        'Write JSON Schemas for district files, messages, the journal and the lamp driver protocol',
       import: async () => (await import('./commands/schema.ts')).schemaCommand,
     },
   ],
 };
 
-/** The command itself, with its options. */
+/** Imports the implementation of a listed command, including its options. */
 export const loadCommand = async (listed: ListedCommand): Promise<DocumentedCommand> =>
   (await listed.import()).description(listed.description);
 
-/** All commands themselves, by group. */
+/** Imports all commands and returns them by help group. */
 export const loadCommands = async (): Promise<Record<string, DocumentedCommand[]>> => {
   const groups: Record<string, DocumentedCommand[]> = {};
   for (const [group, listed] of Object.entries(commandGroups)) {

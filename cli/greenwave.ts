@@ -3,12 +3,13 @@
 import module from 'node:module';
 import { installed } from '../runtime/files/installation.ts';
 
-// Node.js 22 and later cache compiled code. The default directory is under /tmp, where another
-// user could plant code, so the cache is kept inside the installation.
+// Node.js 22 and later can cache compiled code. The default cache directory is under /tmp, where
+// another user could plant code, so the cache is stored inside the installation.
 if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
   module.enableCompileCache(installed('dist/code-cache'));
 }
 
-// Imported dynamically, because the cache applies only to modules that are loaded afterwards.
+// The import is dynamic because the compile cache applies only to modules loaded after it is
+// enabled.
 const { runProgram } = await import('./program.ts');
 await runProgram(process.argv.slice(2));

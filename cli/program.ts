@@ -1,6 +1,6 @@
 /**
- * The program `greenwave`: its commands, and the exit code for each kind of error
- * (`command-line/documented-command.ts` lists them).
+ * The `greenwave` program: registers the subcommands and maps errors to exit codes. The exit codes
+ * are listed in `options/documented-command.ts`.
  */
 import { existsSync, statSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
@@ -18,7 +18,7 @@ const AFTER_HELP = `
 Examples:
   Run six intersections with simulated traffic, live in your terminal:
     greenwave up
-  Show what one command does, with examples:
+  Show the help and examples for one command:
     greenwave preempt --help
 
 Exit codes:
@@ -28,17 +28,20 @@ ${Object.entries(EXITS)
 
 Manual: ${installed('docs/commands.md')}`;
 
-/** The program, of whose commands only the one with this name is loaded. */
+/**
+ * Builds the Commander program. Only the subcommand `calledName` is loaded; the others are stubs
+ * for the help output.
+ */
 export const programFor = async (calledName: string | undefined): Promise<Command> => {
   const program = new Command('greenwave')
-    .description('Runs traffic signals without a central computer')
+    .description('Decentralised traffic signal control')
     .usage('<command> [options]')
     .version(VERSION)
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .addHelpCommand(
       new Command('help')
         .argument('[command]')
-        .description('Show the help of a command')
+        .description('Show help for a command')
         .helpGroup('Help:'),
     )
     .addHelpText('after', AFTER_HELP);
@@ -49,7 +52,7 @@ export const programFor = async (calledName: string | undefined): Promise<Comman
         name === calledName
           ? await loadCommand(listed)
           : new Command(name).description(description);
-      // The commands within a command do not inherit it.
+      // Nested subcommands do not inherit `exitOverride`.
       for (const one of [command, ...command.commands]) one.exitOverride();
       program.addCommand(command.helpGroup(`${group}:`));
     }
@@ -58,8 +61,8 @@ export const programFor = async (calledName: string | undefined): Promise<Comman
 };
 
 /**
- * Commander answers `help WORD` and `WORD --help` with the general help, even if no such command
- * exists.
+ * True if `arg` is neither an option nor a known command. This check is needed because Commander
+ * prints the general help for `help NAME` and `NAME --help` even if the command does not exist.
  */
 const isUnknown = (program: Command, word = '-') =>
   !word.startsWith('-') && !program.commands.some((command) => command.name() === word);
@@ -67,8 +70,8 @@ const isUnknown = (program: Command, word = '-') =>
 const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
 
 /**
- * The text for an operator's mistake, with the intended call if it can be guessed; undefined for
- * other errors.
+ * Returns the message for a user error, with a corrected command line if one can be inferred.
+ * Returns undefined for all other errors.
  */
 const mistakeIn = (error: unknown, called: Command): string | undefined => {
   if (error instanceof MissingFileError) {
@@ -80,22 +83,24 @@ const mistakeIn = (error: unknown, called: Command): string | undefined => {
   return placeFailure(error);
 };
 
-/** Prints an error of the running command, and returns its exit code. */
+/** Prints an error thrown by the running command, and returns the exit code. */
 const reportError = (error: unknown, called: Command): number => {
-  // Commander has already printed the mistake. Help and version are no mistakes.
+  // Commander has already printed its message. It also throws for help and version, with exit code
+  // 0.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const mistake = mistakeIn(error, called);
   complain(`greenwave: ${mistake ?? (error instanceof Error ? error.stack : String(error))}`);
   return mistake === undefined ? 1 : 2;
 };
 
-/** Runs the command that these words name, and sets the exit code of this process. */
+/** Runs the subcommand specified by `args`, and sets the exit code of this process. */
 export const runProgram = async (words: readonly string[]): Promise<void> => {
   const asked = words.filter((word) => word !== 'help' || words[0] !== word);
   const program = await programFor(asked.find((word) => !word.startsWith('-')));
 
-  // All work is done by then, and printed. Node would still wait for open handles. After a TLS
-  // connection was reset during a write, Node 20.20 waits for ever, at full processor load.
+  // Force the exit: all work is done and printed by then, but Node.js would still wait for open
+  // handles. After a TLS connection is reset during a write, Node.js 20.20 spins forever at full
+  // CPU load.
   process.on('exit', () => process.exit());
 
   let called = program;

@@ -1,6 +1,6 @@
 /**
- * `greenwave acknowledge`: tells everybody that somebody sees to a standing alarm. Each node that has
- * such an alarm keeps the name with it, until the alarm ends.
+ * `greenwave acknowledge`: acknowledges an active alarm across the district. Each node on which the
+ * alarm is active records the operator's name until the alarm clears.
  */
 
 import { userInfo } from 'node:os';
@@ -20,22 +20,27 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
 }
 
 export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('acknowledge')
-  .argument('<about>', 'what is wrong: an intersection, a sensor or a node, as in greenwave status')
+  .argument(
+    '<about>',
+    'subject of the alarm: an intersection, sensor or node, as shown by greenwave status',
+  )
   .addArgument(districtArgument())
-  .option('--by <name>', 'who sees to it (default: your user name)')
+  .option('--by <name>', 'name of the acknowledging operator (default: your user name)')
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'The alarm stays until its cause is gone. Its name is then in `greenwave status`, the journal and the metrics, so that nobody else goes there as well. An alarm that comes again is not acknowledged.',
+      'The alarm stays active until its cause is resolved. The operator’s name appears in ' +
+        '`greenwave status`, the journal and the metrics, so that other operators know that ' +
+        'the alarm is being handled. If the alarm recurs, it must be acknowledged again.',
     ],
     examples: [
       {
-        does: 'Say that Ann sees to the node n4',
+        does: 'Acknowledge the alarm for node n4 as user ann',
         run: 'greenwave acknowledge n4 --by ann',
-        prints: 'ann sees to n4: nodeLost (n1, n2, n3, n5, n6)',
+        prints: 'ann acknowledged n4: nodeLost (n1, n2, n3, n5, n6)',
       },
     ],
-    exits: { 0: 'the alarm is acknowledged', 1: 'there is no such alarm', 2: NOT_DONE },
+    exits: { 0: 'the alarm was acknowledged', 1: 'no matching alarm is active', 2: NOT_DONE },
   })
   .action(async (about: string, file: string, options: Options) => {
     const { by = userInfo().username } = options;
@@ -46,8 +51,8 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     );
     const list = alarms.map(({ alarm, nodes }) => `${alarm} (${nodes.join(', ')})`).join(', ');
     const text =
-      alarms.length > 0 ? `${by} sees to ${about}: ${list}` : `no alarm is about ${about}`;
+      alarms.length > 0 ? `${by} acknowledged ${about}: ${list}` : `no active alarm for ${about}`;
     printResult({ about, by, alarms }, options, () => text);
-    // Timers of the observer's transport must not keep the process alive.
+    // Exit explicitly, because the timers of the observer's transport would keep the process alive.
     process.exit(alarms.length > 0 ? 0 : 1);
   });

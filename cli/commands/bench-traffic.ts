@@ -1,7 +1,7 @@
 /**
- * `greenwave bench-traffic`: runs every scenario of a folder under every control with several
- * seeds, and compares the delays with those of SUMO's own programs. All controls of a comparison
- * have the same amber, red clearance and minimum green.
+ * `greenwave bench-traffic`: runs every scenario in a directory with every control mode and several
+ * seeds, and compares the delays with those of SUMO's built-in programs. All modes in a comparison
+ * use the same amber, red clearance and minimum green times.
  */
 
 import { once } from 'node:events';
@@ -34,7 +34,7 @@ import { CITY_FLAGS } from './simulate.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...OWN_CONTROLS, ...CONTROLS];
 
-/** Amber for all scenarios, and exceptions by scenario. In seconds. */
+/** The default amber time and its per-scenario overrides, in seconds. */
 interface Ambers {
   readonly everywhere?: number;
   readonly of: ReadonlyMap<string, number>;
@@ -65,43 +65,54 @@ const controlsOf = (text: string): AnyControl[] => {
   const names = text.split(',');
   const controls = ALL_CONTROLS.filter((control) => names.includes(control));
   if (controls.length === new Set(names).size) return controls;
-  throw new InvalidArgumentError(`It must be some of ${ALL_CONTROLS.join(', ')}, with commas.`);
+  throw new InvalidArgumentError(
+    `It must be a comma-separated list of: ${ALL_CONTROLS.join(', ')}.`,
+  );
 };
 
 export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('bench-traffic')
-  .argument('<folder>', 'a folder with a .sumocfg in it, or in each of its folders')
-  .option('--held-out <seed>', 'first make congested towns in the folder, from any text as a seed')
-  .option('--towns <number>', 'how many towns to make', wholeNumber(1, 99), 30)
+  .argument(
+    '<folder>',
+    'directory that contains a .sumocfg file, or subdirectories that each contain one',
+  )
+  .option(
+    '--held-out <seed>',
+    'first generate congested scenarios in the directory, using any string as the seed',
+  )
+  .option('--towns <number>', 'number of scenarios to generate', wholeNumber(1, 99), 30)
   .addOption(
-    new Option('--seeds <range>', 'seeds of SUMO and of the nodes')
+    new Option('--seeds <range>', 'random seeds for SUMO and the nodes')
       .argParser(seedRange)
       .default([1, 2, 3, 4, 5], '1..5'),
   )
   .addOption(
-    new Option('--controls <list>', `only these: some of ${ALL_CONTROLS.join(',')}`)
+    new Option('--controls <list>', `control modes to compare, from: ${ALL_CONTROLS.join(',')}`)
       .argParser(controlsOf)
       .default([...ALL_CONTROLS], 'all'),
   )
   .addOption(
-    new Option('--sense <level>', 'what nodes know of the traffic')
+    new Option('--sense <level>', 'level of vehicle detection available to the nodes')
       .choices(SENSING)
       .default(DRIVE_DEFAULTS.sensing),
   )
   .addOption(
-    new Option('--amber <seconds>', 'yellow; of one scenario as NAME=SECONDS; repeatable')
+    new Option(
+      '--amber <seconds>',
+      'amber time; use NAME=SECONDS to set it for one scenario (repeatable)',
+    )
       .argParser(amberOf)
-      .default({ of: new Map() }, 'that of each network'),
+      .default({ of: new Map() }, 'from each network'),
   )
   .option(
     '--red-clearance <seconds>',
-    'red of all after yellow, or `network`: that of each signal',
+    'red clearance time, or `network` to use each signal’s own',
     redClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option('--min-green <seconds>', 'minimum green time', seconds, DRIVE_DEFAULTS.minGreenS)
   .option(
     '--teleport <seconds>',
-    'when SUMO removes stuck vehicles; 0 for never',
+    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
     seconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
@@ -110,17 +121,17 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .document({
     examples: [
       {
-        does: 'Compare them on your scenarios, with three seconds of yellow',
+        does: 'Compare all control modes on your own scenarios, with a 3 s amber',
         run: 'greenwave bench-traffic scenarios --amber 3 --seeds 1..2',
         needs: 'SUMO',
       },
       {
-        does: 'Compare SUMO’s own controls on a town that nobody has tried before',
+        does: 'Compare SUMO’s built-in control modes on a newly generated scenario',
         run: 'greenwave bench-traffic towns --held-out "any text" --towns 1 --seeds 1..1 --controls sumo-fixed,sumo-actuated',
         needs: 'SUMO',
       },
     ],
-    exits: { 0: 'no lamp was unsafe', 1: 'lamps were unsafe' },
+    exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
   .action(async (folder: string, options: Options) => {
     process.exitCode = (await run(folder, options)) ? 0 : 1;
@@ -134,7 +145,7 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
       : await generateScenarios(folder, {
           seed: heldOut,
           count: options.towns,
-          onGenerated: (name) => process.stderr.write(`${name} is made\n`),
+          onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
         });
   const results = runBenchmark(files, {
     controls: options.controls,
@@ -159,7 +170,9 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 
-/** Each run has a process of its own, because a city leaves much memory to collect. */
+/**
+ * Runs one scenario in a child process, because a simulation leaves a lot of garbage to collect.
+ */
 const runDrive = async (
   { file, ...run }: Run,
   { sense, redClearance, minGreen, teleport, reach }: Options,
@@ -188,7 +201,7 @@ const runDrive = async (
   let last = '';
   if (child.stdout) for await (const line of createInterface({ input: child.stdout })) last = line;
   const [code] = await ended;
-  if (last === '') throw new OperatorError(`${file}: greenwave drive ended with code ${code}`);
+  if (last === '') throw new OperatorError(`${file}: greenwave drive exited with code ${code}`);
   return JSON.parse(last) as Row;
 };
 
@@ -205,5 +218,9 @@ const settingsOf = ({ sense, amber, redClearance, minGreen, teleport, seeds }: O
 const words = (options: Options): string => {
   const { sense, amberS, ambersS, redClearanceS, minGreenS, seeds } = settingsOf(options);
   const others = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
-  return `mean delay in s (least–most of ${seeds.length} seeds); sensing ${sense}, amber ${timeText(amberS)}${others.join('')}, red clearance ${timeText(redClearanceS)}, least green ${minGreenS} s`;
+  return (
+    `mean delay in s (min–max over ${seeds.length} seeds); sensing ` +
+    `${sense}, amber ${timeText(amberS)}${others.join('')}, red clearance ` +
+    `${timeText(redClearanceS)}, minimum green ${minGreenS} s`
+  );
 };

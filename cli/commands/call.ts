@@ -1,5 +1,5 @@
 /**
- * `greenwave call`: presses the push button of a crossing, at the cabinet on this host.
+ * `greenwave call`: places a pedestrian call at the cabinet on this host, as a push button would.
  */
 
 import { duration } from '../../runtime/durations.ts';
@@ -9,29 +9,31 @@ import { chosenIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument } from '../options/options.ts';
 
-/** The longest wait for green. In milliseconds. */
+/** Maximum time to wait for the pedestrian green. */
 const WALK_MS_MAX = 300_000;
 
 export const callCommand: DocumentedCommand = new DocumentedCommand('call')
-  .argument('<intersection>', 'intersection')
-  .argument('<group>', 'signal group of the crossing')
+  .argument('<intersection>', 'intersection id')
+  .argument('<group>', 'signal group of the pedestrian crossing')
   .addArgument(districtArgument())
-  .option('--json', 'print one JSON object')
+  .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'A group with `onCall` in the district file is served only after such a call. All others have their green in every cycle anyway; then the command just waits for it. Where several nodes serve the intersection, their leader lets the crossing into a stage that is still to come.',
+      'A signal group with `onCall` in the district file is served only after a call. Other ' +
+        'groups are served in every cycle, so for them the command only waits for the next ' +
+        'green. At a shared intersection, the leader adds the crossing to an upcoming stage.',
     ],
     examples: [
       {
-        does: 'Ask for green for pedestrians at a1',
+        does: 'Request a pedestrian green at a1',
         run: 'greenwave call a1 N-ped',
         prints: `green after 11.5 s`,
       },
     ],
     exits: {
-      0: 'the crossing is green',
-      1: 'no green came within five minutes',
-      2: 'a mistake in the command line or in a file, or no lamp driver runs on this host',
+      0: 'the crossing turned green',
+      1: 'the crossing did not turn green within five minutes',
+      2: 'invalid arguments or input file, or no lamp driver is running on this host',
     },
   })
   .action(async (intersection: string, group: string, file: string, { json }: { json?: true }) => {
@@ -43,7 +45,8 @@ export const callCommand: DocumentedCommand = new DocumentedCommand('call')
       isDone: (lamps) => lamps[group] === 'green',
       limitMs: WALK_MS_MAX,
     });
-    const text = walkMs === null ? 'no green came' : `green after ${duration(walkMs)}`;
+    const text =
+      walkMs === null ? 'timed out waiting for green' : `green after ${duration(walkMs)}`;
     const output = json ? JSON.stringify({ intersection, group, walkMs }) : text;
     process.stdout.write(`${output}\n`);
     process.exit(walkMs === null ? 1 : 0);

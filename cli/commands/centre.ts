@@ -1,6 +1,7 @@
 /**
- * `greenwave centre`: shows all districts of a city on one page, as their gateways (`greenwave city`)
- * tell it over NATS. It changes nothing, and no district waits for it.
+ * `greenwave centre`: shows all districts of a city in one web UI, based on the reports that their
+ * gateways (`greenwave city`) publish over NATS. The command is read-only, and no district depends
+ * on it.
  */
 
 import pc from 'picocolors';
@@ -29,29 +30,34 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
   .addOptions(natsOptions())
   .option(
     '--keep <megabytes>',
-    'how much the server keeps of events and logs, for two weeks at most',
+    'storage limit for events and logs on the NATS server; they are kept for at most two weeks',
     wholeNumber(1, 10_000_000),
     1_000,
   )
-  .option('--places <file>', 'where districts stand on the map, in metres (docs/city.md)')
+  .option(
+    '--places <file>',
+    'file with the map positions of the districts, in metres (see docs/city.md)',
+  )
   .option(
     '--page-port <number>',
-    'port of the page (default: the first free one)',
+    'port of the web UI (default: the first free port)',
     wholeNumber(0, 65_535),
   )
-  .option('--json', 'print one JSON object a line')
+  .option('--json', 'print JSON lines')
   .document({
     notes: [
-      'It shows every district whose gateway (greenwave city) reaches the same servers. The page is served on this machine only. What districts told while this command did not run is shown when it starts again.',
+      'Shows every district whose gateway (`greenwave city`) is connected to the same ' +
+        'NATS servers. The web UI is served on localhost only. Reports published while ' +
+        'this command is not running are shown when it restarts.',
     ],
     examples: [
       {
-        does: 'Show the city whose NATS server runs on this machine',
+        does: 'Show the city that uses the NATS server on this machine',
         run: 'greenwave centre --nats nats://127.0.0.1:4222',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
   })
   .action(async (options: Options) => {
     const places = options.places === undefined ? {} : placesIn(options.places);

@@ -1,7 +1,7 @@
 /**
- * `greenwave check`: searches models exhaustively, each in its own process, as many at once as
- * there are cores. It fails when a model is violated, when it is not exhausted, or when a condition
- * that must occur never did, because then the model proves nothing.
+ * `greenwave check`: runs the model checker, with one process per model and one concurrent process
+ * per core. The command fails if an invariant is violated, if a state space is not exhausted, or if
+ * a required condition is never reached, because the model would then prove nothing.
  */
 
 import pc from 'picocolors';
@@ -31,15 +31,15 @@ interface Options {
 }
 
 export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
-  .argument('[model...]', 'which models (default: all)')
-  .option('--list', 'describe the models, and search none')
+  .argument('[model...]', 'models to check (default: all)')
+  .option('--list', 'list the models without checking them')
   .option(
     '--states-max <count>',
-    'give a model up beyond this many states',
+    'abort a model after this number of states',
     wholeNumber(1, STATES_MAX),
   )
   .addOption(jobsOption())
-  .option('--json', 'print progress, each model and the summary as JSON lines')
+  .option('--json', 'print the progress, the results and the summary as JSON lines')
   .document({
     examples: [
       {
@@ -50,8 +50,8 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
       },
     ],
     exits: {
-      0: 'every model was searched completely, and holds',
-      1: 'a rule was broken, or a model was not searched completely',
+      0: 'all models were explored exhaustively without a violation',
+      1: 'an invariant was violated, or a model was not explored exhaustively',
     },
   })
   .action(async (names: readonly string[], options: Options) => {
@@ -63,12 +63,14 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
     process.exitCode = (await check(chosen, options)) ? 0 : 1;
   });
 
-/** The models of these names, in the order of the registry. */
+/** Returns the named models in registry order, or all models if `names` is empty. */
 const choose = (names: readonly string[]): readonly Model[] => {
   const known = models.map(({ name }) => name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0) {
-    throw new OperatorError(`no model ${unknown.join(', ')}; there are ${known.join(', ')}`);
+    throw new OperatorError(
+      `unknown model ${unknown.join(', ')}; available models: ${known.join(', ')}`,
+    );
   }
   return names.length === 0 ? models : models.filter(({ name }) => names.includes(name));
 };
@@ -101,13 +103,13 @@ const check = async (chosen: readonly Model[], options: Options): Promise<boolea
   if (options.json) print(JSON.stringify({ kind: 'summary', ...summary }));
   else print(totalText(summary));
   for (const { name } of unfinished)
-    process.stderr.write(`${name} came to no end: its process failed\n`);
+    process.stderr.write(`${name} did not finish: its process failed\n`);
   return failed.length === 0;
 };
 
 type Report = (line: SearchProgress | ModelResult) => void;
 
-/** Searches each model in its own process. */
+/** Checks each model in a separate child process. */
 const inProcesses = (
   chosen: readonly Model[],
   { statesMax, jobs }: Options,
@@ -117,7 +119,7 @@ const inProcesses = (
   const commands = chosen.map(({ name }) => ['check', name, ...limit, '--jobs', '1', '--json']);
   const onLine = (parsed: unknown) => {
     const line = parsed as SearchProgress | ModelResult | { kind: 'summary' };
-    // The last line of a child process summarises only its own model.
+    // Skip the summary line of a child process, which covers only one model.
     if (line.kind !== 'summary') report(line);
   };
   return runWorkers(commands, { jobs, onLine });

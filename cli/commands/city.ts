@@ -1,7 +1,7 @@
 /**
- * `greenwave city`: joins a running district to its city, over NATS. It observes the district as
- * `greenwave watch` does, commands it for operators at the centre and for corridors, and tells
- * districts at its borders which vehicles come.
+ * `greenwave city`: connects a running district to its city over NATS. The gateway observes the
+ * district like `greenwave watch`, forwards commands from the control centre and from corridor
+ * coordination, and reports approaching vehicles to neighbouring districts.
  */
 
 import pc from 'picocolors';
@@ -43,20 +43,20 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
   .addOptions(natsOptions())
   .option(
     '--keep <megabytes>',
-    'how much the server keeps of what the centre has not fetched',
+    'storage limit on the NATS server for data that the control centre has not yet fetched',
     wholeNumber(1, 1_000_000),
     256,
   )
   .addOption(eventLogOption())
-  .option('--no-logs', 'keep the event logs of this host’s intersections here')
+  .option('--no-logs', 'do not upload the event logs of the intersections on this host')
   .option(
     '--corridor <name>',
-    'share green waves with the districts whose gateways name the same corridor',
+    'coordinate green waves with all districts that use the same corridor name',
     corridorName,
   )
   .option(
     '--clock-bound <ms>',
-    'with --corridor: how wrong the clock of this host can be (default: what chronyc says)',
+    'with --corridor: maximum clock error of this host (default: as reported by chronyc)',
     wholeNumber(0, BOUND_MS_MAX),
   )
   .addOption(interfaceOption())
@@ -64,30 +64,39 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
   .addOption(insecureOption())
   .option(
     '--unsigned-orders',
-    'where the district has no keys, take orders from whoever reaches the server',
+    'if the district has no keys, accept commands from any client of the NATS server',
   )
-  .option('--json', 'print one JSON object a line')
+  .option('--json', 'print JSON lines')
   .document({
     notes: [
-      'The centre gets a summary every ten seconds, events as they happen, and the event logs of the intersections whose lamp drivers run on this host. The server beside the district keeps them until the centre has them. Two gateways, on different hosts, tell everything once.',
-      'Through it the commands of operators reach the district from the centre, with their `--nats`. It passes on orders only if its key file is one that may order: `greenwave key limit` makes it.',
-      'Districts tell each other which vehicles come over the border, if their files name the streets between them.',
-      'With --corridor the districts agree on one cycle, and green waves go on over their borders (docs/city.md#corridors). This needs a clock that is right, and an operator’s key where the district has keys.',
-      'When the server, the centre or this command is gone, signals go on. docs/city.md has configuration files for the servers.',
+      'The gateway sends the control centre a summary every ten seconds, events as they ' +
+        'occur, and the event logs of the intersections whose lamp drivers run on this host. ' +
+        'The district’s NATS server buffers this data until the control centre has received ' +
+        'it. If two gateways run on different hosts, their messages are deduplicated.',
+      'Operator commands that are run with `--nats` reach the district through ' +
+        'this gateway. The gateway forwards them only if its own key file ' +
+        'authorises them; create such a key with `greenwave key limit`.',
+      'Neighbouring districts notify each other of vehicles that cross their ' +
+        'border, if their district files list the connecting streets.',
+      'With `--corridor`, the districts agree on a common cycle, so that green waves ' +
+        'continue across their borders (see docs/city.md#corridors). This requires a ' +
+        'synchronised clock, and an operator key if the district uses keys.',
+      'The signals keep running if the NATS server, the control centre or this ' +
+        'gateway fails. See docs/city.md for server configuration files.',
     ],
     examples: [
       {
-        does: 'Join the district on this machine to its city',
+        does: 'Connect the district on this machine to its city',
         run: 'greenwave city --nats nats://127.0.0.1:4222',
         isEndless: true,
       },
       {
-        does: 'Share the green waves of a street with its other districts',
+        does: 'Coordinate green waves with the other districts along a street',
         run: 'greenwave city --nats nats://127.0.0.1:4222 --corridor main-street',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
@@ -101,7 +110,9 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
     const keys = followedKeyring(district.name, options.interface, options, tell);
     const isOpen = options.unsignedOrders === true;
     if (isOpen && keys?.hasOperators) {
-      throw new OperatorError('--unsigned-orders is for a district without keys: leave it out');
+      throw new OperatorError(
+        '--unsigned-orders cannot be used in a district with operator keys; remove the option',
+      );
     }
     const stopped = stopSignal();
     const running = runGateway(district, {

@@ -1,8 +1,7 @@
 /**
- * `greenwave clear`: ends a latch to flashing after an operator has looked at the lamps.
- *
- * It asks the lamp driver, so that the result that it prints is the driver's own. Where no driver
- * runs, it removes the latch that the driver left.
+ * `greenwave clear`: clears a latched fault after an operator has inspected the lamps. The request
+ * is sent to the lamp driver, so the printed result is the driver's own response. If no driver is
+ * running, the command removes the latch file that the driver left behind.
  */
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
@@ -21,27 +20,35 @@ interface Options {
 }
 
 export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
-  .argument('<intersection>', 'which intersection')
+  .argument('<intersection>', 'intersection id')
   .addArgument(districtArgument())
-  .option('--socket <path>', 'Unix socket of the lamp driver (default: that of the intersection)')
-  .option('--latch <dir>', 'folder of the latch, if no driver runs (default: in the state folder)')
+  .option('--socket <path>', 'Unix socket of the lamp driver (default: the intersection’s socket)')
+  .option(
+    '--latch <dir>',
+    'latch directory, used if no lamp driver is running (default: in the state directory)',
+  )
   .addOption(keyFileOption())
-  .option('--json', 'print one JSON object')
+  .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'Look at the lamps first, and repair what is wrong: an intersection is latched to flashing when conflicting lamps were lit, or when lamps did not do what they were told. After the latch is cleared the driver shows steady red, then follows its nodes again. It refuses while it still sees the fault.',
-      'A driver that was started with `--key-file` obeys operators only: name their key with `--key-file`, or give it by standard input: `--key-file - < town.operator.key`.',
+      'Inspect the lamps and repair the fault first. An intersection is latched to flashing ' +
+        'when conflicting lamps were lit or when lamps did not follow their commands. After ' +
+        'the latch is cleared, the lamp driver shows steady red and then accepts commands from ' +
+        'its nodes again. The driver rejects the request while it still detects the fault.',
+      'A lamp driver that was started with `--key-file` requires the ' +
+        'operator key. Pass the key file with `--key-file`, or on ' +
+        'standard input: `--key-file - < town.operator.key`.',
     ],
     examples: [
       {
-        does: 'Clear the latch of a3',
+        does: 'Clear the latch at a3',
         run: 'greenwave clear a3',
         prints: 'a3 is not latched: nothing to clear.',
       },
     ],
     exits: {
-      0: 'cleared, or nothing was latched',
-      1: 'refused, or the driver did not answer',
+      0: 'the latch was cleared, or the intersection was not latched',
+      1: 'the lamp driver rejected the request or did not respond',
     },
   })
   .action(async (id: string, file: string, options: Options) => {

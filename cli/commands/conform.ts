@@ -1,7 +1,7 @@
 /**
- * `greenwave conform`: plays the rest of a cluster to one node, of any implementation, and reports
- * which rules of the protocol the node keeps. The node is started as always, with the same district
- * file.
+ * `greenwave conform`: emulates the other members of a cluster to test one node of any
+ * implementation, and reports which protocol requirements the node meets. The node under test is
+ * started normally, with the same district file.
  */
 
 import { Argument, InvalidArgumentError } from 'commander';
@@ -27,7 +27,7 @@ import {
 } from '../options/options.ts';
 import { findingsText, missingNodeText } from '../output/conformance-text.ts';
 
-/** The first port to try for the played members, counted from the district's own. */
+/** Offset from the district's TCP port to the first port that the emulated members try. */
 const PORTS_ABOVE = 100;
 const STEPS_MAX = 1_000;
 
@@ -44,39 +44,51 @@ interface Options extends KeyOptions {
 const address = (text: string): Address => {
   const [, host, port] = /^(\d+\.\d+\.\d+\.\d+):(\d+)$/.exec(text) ?? [];
   if (host === undefined || !(Number(port) > 0 && Number(port) <= 65_535)) {
-    throw new InvalidArgumentError('It must be an IPv4 address and a TCP port: 127.0.0.1:6000.');
+    throw new InvalidArgumentError(
+      'It must be an IPv4 address and a TCP port, such as 127.0.0.1:6000.',
+    );
   }
   return { host: interfaceAddress(host), port: Number(port) };
 };
 
 export const conformCommand: DocumentedCommand = new DocumentedCommand('conform')
   .addArgument(
-    new Argument('<address>', 'where the node takes connections, HOST:PORT').argParser(address),
+    new Argument('<address>', 'TCP address of the node under test, as HOST:PORT').argParser(
+      address,
+    ),
   )
-  .addArgument(districtArgument('district file of the node'))
+  .addArgument(districtArgument('district file that the node uses'))
   .addOption(interfaceOption())
   .addOption(keyFileOption())
   .addOption(insecureOption())
-  .option('--port <number>', 'first TCP port to try for the other members', wholeNumber(1, 65_535))
-  .option('--seed <number>', 'seed of the order of messages', wholeNumber(0, 2 ** 31), 1)
+  .option(
+    '--port <number>',
+    'first TCP port to try for the emulated members',
+    wholeNumber(1, 65_535),
+  )
+  .option('--seed <number>', 'random seed for the message sequence', wholeNumber(0, 2 ** 31), 1)
   .option('--steps <count>', 'number of random messages', wholeNumber(0, STEPS_MAX), 60)
-  .option('--wait <seconds>', 'how long the node may take to appear', seconds, 30)
-  .option('--leave', 'at the end wait until you stop the node, and check how it leaves')
-  .option('--json', 'print one JSON object')
+  .option('--wait <seconds>', 'maximum time to wait for the node to start', seconds, 30)
+  .option(
+    '--leave',
+    'after the tests, wait for you to stop the node and check that it leaves correctly',
+  )
+  .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'The command plays the other members of the cluster. Start it first, then the node in a second terminal; the node must not belong to a cluster yet.',
+      'The command emulates the other members of the cluster. Start it first, then start the ' +
+        'node in a second terminal. The node must not belong to a cluster yet.',
     ],
     examples: [
       {
-        does: 'Test the node that `greenwave node districts/arterial.json n1` starts',
+        does: 'Test the node started by `greenwave node districts/arterial.json n1`',
         run: 'greenwave conform 127.0.0.1:6000',
       },
     ],
     exits: {
-      0: 'every rule was kept',
-      1: 'a rule was broken, or could not be tested',
-      2: 'a mistake in the command line or in a file, or no node appeared',
+      0: 'the node met all requirements',
+      1: 'a requirement was violated or could not be tested',
+      2: 'invalid arguments or input file, or the node was not found',
     },
   })
   .action(async (target: Address, file: string | undefined, options: Options) => {

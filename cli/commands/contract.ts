@@ -1,6 +1,7 @@
 /**
- * `greenwave contract`: changes the timing of a running district in two steps that the district
- * agrees on. It prints when each node was ready and when the new contract was in effect there.
+ * `greenwave contract`: changes the cluster configuration (timing parameters) of a running district
+ * in two committed steps. Prints when each node was ready and when each node applied the new
+ * configuration.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -24,39 +25,47 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
 }
 
 export const contractCommand: DocumentedCommand = new DocumentedCommand('contract')
-  .argument('<file>', 'a district file, or a file with timing alone')
+  .argument('<file>', 'district file, or a file that contains only a "timing" object')
   .argument(
     '[district]',
-    'district file (default: FILE if it is one, else districts/arterial.json)',
+    'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
   )
-  .option('--withdraw', 'take back a change that is half-way')
+  .option('--withdraw', 'roll back a pending change')
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'A district file brings its whole timing into force. A file with "timing" alone changes the keys that it names. The change takes two steps: first every node learns to accept both contracts, then all change over. If the command was interrupted, repeat it: it completes a change that is half-way.',
-      'Absent members are named. They learn the new contract when they come back, as does every node that starts with the file of one of the last contracts. Give every node the new file all the same.',
+      'A district file replaces all timing parameters. A file that contains only "timing" ' +
+        'changes the listed keys. The change has two steps: first every node prepares to ' +
+        'accept both configurations, then all nodes switch to the new one. If the command is ' +
+        'interrupted, run it again to complete the pending change.',
+      'Absent members are listed in the output. They receive the new configuration when ' +
+        'they rejoin, as does any node that starts with the district file of a recent ' +
+        'configuration. You should still deploy the new file to every node.',
     ],
     examples: [
       {
-        does: 'Let nodes announce themselves every six seconds',
+        does: 'Set the announcement interval to six seconds',
         run: `echo '{"timing": {"announceMs": 6000}}' > calmer.json\ngreenwave contract calmer.json`,
         prints: `  announceMs 5000 → 6000: at each node with the next wait that it begins
-step 1 is agreed as entry 55 of term 1, after 12 ms
-step 2 is agreed after 0.3 s: it is in force
+step 1 committed as entry 55 of term 1, after 12 ms
+step 2 committed after 0.3 s: the change is in effect
 …
-the new contract is in force`,
+the new configuration is in effect`,
       },
     ],
     exits: {
-      0: 'in effect everywhere, or in force before',
-      1: 'agreed, but half-way, taken back by somebody else, or not seen in effect everywhere in time',
+      0: 'the configuration is in effect on all nodes, or was already in effect',
+      1:
+        'the change was committed, but is still pending, was withdrawn by ' +
+        'another operator, or was not confirmed by all nodes in time',
       2: NOT_DONE,
     },
   })
   .action(async (file: string, other: string | undefined, options: Options) => {
     if (options.nats !== undefined) {
       throw new OperatorError(
-        'no gateway may change the timing of a district: run this on a host of the district, without --nats',
+        'the cluster configuration cannot be changed through a gateway; run ' +
+          'this command on a host in the district, without --nats',
       );
     }
     const proposed = readContract(file, other);

@@ -1,7 +1,6 @@
 /**
- * `greenwave drive`: runs a SUMO scenario under real nodes on the virtual clock, and prints the
- * result: the delay as published comparisons define it, and whether the lamps ever showed anything
- * unsafe.
+ * `greenwave drive`: runs a SUMO scenario controlled by real nodes on the virtual clock. Prints the
+ * delay, as defined in published benchmarks, and any lamp safety violations.
  */
 import { basename } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
@@ -48,60 +47,70 @@ interface Options extends DriveSettings {
 
 const names = (text: string): string[] => text.split(',');
 
-const span = (text: string): Span => {
+const parseSpan = (text: string): Span => {
   const [from, to] = text.split('..').map(Number);
   if (from !== undefined && to !== undefined && from >= 0 && to > from) {
     return { fromMs: from * 1000, toMs: to * 1000 };
   }
-  throw new InvalidArgumentError('It must be seconds from when to when, such as 1200..1800.');
+  throw new InvalidArgumentError('It must be a range in seconds, such as 1200..1800.');
 };
 
 const list = (text: string, before: readonly string[]): string[] => [...before, text];
 
 export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
-  .argument('<scenario>', 'a SUMO configuration, SCENARIO.sumocfg')
+  .argument('<scenario>', 'SUMO configuration file (SCENARIO.sumocfg)')
   .addOption(
-    new Option('--control <how>', 'kind of control')
+    new Option('--control <mode>', 'control mode')
       .choices(CONTROLS)
       .default(DRIVE_DEFAULTS.control),
   )
   .addOption(
-    new Option('--sense <level>', 'what nodes know of the traffic')
+    new Option('--sense <level>', 'level of vehicle detection available to the nodes')
       .choices(SENSING)
       .default(DRIVE_DEFAULTS.sensing),
   )
   .option(
     '--seed <number>',
-    'seed of SUMO and of the nodes',
+    'random seed for SUMO and the nodes',
     wholeNumber(0, SEED_MAX),
     DRIVE_DEFAULTS.seed,
   )
-  .option('--amber <seconds>', 'yellow, but for pedestrians (default: the network’s)', seconds)
+  .option(
+    '--amber <seconds>',
+    'amber time for vehicle signals (default: from the network)',
+    seconds,
+  )
   .option(
     '--red-clearance <seconds>',
-    'red of all after yellow, or `network`: that of each signal',
+    'red clearance time, or `network` to use each signal’s own',
     redClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option('--min-green <seconds>', 'minimum green time', seconds, DRIVE_DEFAULTS.minGreenS)
   .option(
     '--teleport <seconds>',
-    'when SUMO removes stuck vehicles; 0 for never',
+    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
     seconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
-  .option('--no-forecasts', 'nodes ignore what their neighbours report of vehicles on the way')
+  .option('--no-forecasts', 'ignore the arrival forecasts from neighbouring nodes')
   .option(
     '--most <count>',
-    'intersections that a district may have, as in greenwave split; each district has its own leader (default: one district)',
+    'maximum number of intersections per district, as in greenwave split; ' +
+      'each district has its own leader (default: one district)',
     wholeNumber(1, INTERSECTIONS_MAX),
   )
-  .option('--until <seconds>', 'end, in the time of the scenario (default: its own)', seconds)
+  .option(
+    '--until <seconds>',
+    'end time, in scenario time (default: the scenario’s end time)',
+    seconds,
+  )
   .addOption(reachOption())
   .addOption(
     new Option(
       '--kill <node@from[..to]>',
-      'kill a node, `leader`, or a `majority` of the voters; it is back after 10 s, or at `to`; repeatable',
+      'kill a node, the `leader` or a `majority` of the voters; ' +
+        'restart after 10 s or at time `to` (repeatable)',
     )
       .argParser(list)
       .default([], 'none'),
@@ -109,7 +118,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(
     new Option(
       '--cut <a-b@from[..to]>',
-      'cut the link of two nodes, a `third` of all links, or `all`; repeatable',
+      'cut the link between two nodes, a `third` of all links or `all` links (repeatable)',
     )
       .argParser(list)
       .default([], 'none'),
@@ -117,24 +126,29 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option('--svg <folder>', 'write a time-space diagram and Purdue coordination diagrams')
   .option(
     '--corridor <a,b…>',
-    'intersections of the diagram (default: the longest corridor)',
+    'intersections to show in the time-space diagram (default: the longest corridor)',
     names,
   )
-  .option('--span <from..to>', 'seconds that the diagram shows (default: ten minutes)', span)
+  .option(
+    '--span <from..to>',
+    'time range of the diagram, in seconds (default: ten minutes)',
+    parseSpan,
+  )
   .option(
     '--event-log <folder>',
-    'write event logs for greenwave measures, with their detectors (see --sense loops)',
+    'write event logs and their detector configuration for greenwave measures (see --sense loops)',
   )
-  .option('--gui', 'watch it in sumo-gui')
+  .option('--gui', 'show the simulation in sumo-gui')
   .option('--journal', 'print the journal as JSON lines, before the summary')
-  .option('--json', 'print the summary as one line of JSON, the last')
+  .option('--json', 'print the summary as a final JSON line')
   .document({
     notes: [
-      'With `--red-clearance 0` and sensors, the next green waits until nobody is inside the intersection.',
+      'With `--red-clearance 0` and vehicle detection, the next ' +
+        'green is delayed until the intersection is clear.',
     ],
     examples: [
       {
-        does: 'Measure a scenario of your own',
+        does: 'Measure your own scenario',
         run: 'greenwave drive town.sumocfg --amber 3',
         needs: 'SUMO',
       },
@@ -144,7 +158,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
     ],
-    exits: { 0: 'no lamp was unsafe', 1: 'lamps were unsafe' },
+    exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
   .action(async (file: string, options: Options) => {
     const code = await rerunWith(CITY_FLAGS);
@@ -165,10 +179,10 @@ const run = async (file: string, options: Options): Promise<boolean> => {
   if (options.json)
     print(JSON.stringify({ scenario: file, ...settings, ...jsonFigures(outcome, drawn) }));
   else print(textOf(outcome, settings, drawn));
-  for (const finding of outcome.findings) process.stderr.write(`unsafe: ${finding}\n`);
+  for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
   if (outcome.vehicles === 0) {
     process.stderr.write(
-      `warning: no vehicle began a trip: look at the routes that ${file} names, and at its begin and end\n`,
+      `warning: no vehicle departed; check the route files and the begin and end times in ${file}\n`,
     );
   }
   for (const warning of outcome.warnings) process.stderr.write(`${warningText(warning)}\n`);
@@ -201,7 +215,8 @@ const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
     process.stderr.write(`warning: ${location}: ${message}\n`);
   }
   const more = warnings.length - IMPORT_WARNINGS_SHOWN_MAX;
-  if (more > 0) process.stderr.write(`and ${more} more, which greenwave import shows\n`);
+  if (more > 0)
+    process.stderr.write(`${more} more warnings omitted; run greenwave import to see all\n`);
 };
 
 const progressPrinter = (): DriveOptions['onProgress'] => {

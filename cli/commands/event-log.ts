@@ -1,6 +1,6 @@
 /**
- * `greenwave event-log`: reads the event log that an intersection has kept on this host, and writes
- * it in the formats of the field or serves it as controllers do.
+ * `greenwave event-log`: reads the event log that is stored for an intersection on this host.
+ * Writes the log in industry formats, or serves it over HTTP as a MAXTIME controller does.
  */
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -34,30 +34,30 @@ interface Options {
 const timeGiven = (text: string): number => {
   const at = parseClock(text);
   if (at !== undefined) return at;
-  throw new OperatorError(`--since ${text} is no time; write it as "2026-05-12 08:00"`);
+  throw new OperatorError(`invalid time for --since: ${text}; use the format "2026-05-12 08:00"`);
 };
 
 export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-log')
-  .argument('<intersection>', 'intersection')
+  .argument('<intersection>', 'intersection id')
   .addArgument(districtArgument())
   .option(
     '--since <time>',
-    'leave out what was before, by the clock at the intersection',
+    'omit events before this time, in the intersection’s local time',
     timeGiven,
   )
   .addOption(
-    new Option('--dat <folder>', 'write files as Econolite’s controllers do, one for each hour'),
+    new Option('--dat <folder>', 'write hourly files in the format of Econolite controllers'),
   )
   .addOption(
     new Option(
       '--detectors',
-      'print which detector serves which phase, for greenwave measures',
+      'print the mapping of detectors to phases, for greenwave measures',
     ).conflicts(['dat', 'serve', 'since']),
   )
   .addOption(
     new Option(
       '--serve <port>',
-      'serve it on 127.0.0.1 as MAXTIME controllers do, at /v1/asclog/xml/full?since=…',
+      'serve the log on 127.0.0.1 in MAXTIME format, at /v1/asclog/xml/full?since=…',
     )
       .argParser(wholeNumber(1, 65_535))
       .conflicts(['dat', 'since']),
@@ -65,22 +65,24 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
   .addOption(eventLogOption())
   .document({
     notes: [
-      'Without an option it prints CSV, which `greenwave measures` reads. Every `greenwave lamps` and `greenwave node` keeps the log of its intersections on its own host. docs/measures.md says what is in it, and in which folder.',
+      'By default, the log is printed as CSV that `greenwave measures` can read. `greenwave ' +
+        'lamps` and `greenwave node` store the logs of their intersections on the local host. ' +
+        'See docs/measures.md for the contents and location of the logs.',
     ],
     examples: [
       {
-        does: 'Print what a1 has kept',
+        does: 'Print the event log of a1',
         run: 'greenwave event-log a1',
         prints: `TimeStamp,DeviceId,EventId,Parameter
 …`,
       },
       {
-        does: 'Serve it to the tools of a city',
+        does: 'Serve the event log to third-party tools',
         run: 'greenwave event-log a1 --serve 8650',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it is written' },
+    exits: { 0: 'the log was written' },
   })
   .action(async (id: string, file: string, options: Options) => {
     const district = readDistrict(file);
@@ -89,7 +91,7 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
     if (options.detectors) {
       if (!intersection.lanes?.length) {
         throw new OperatorError(
-          `${file} lists no lanes of ${id}, and detectors belong to lanes; greenwave import writes them`,
+          `${file} defines no lanes for ${id}, so it has no detectors; greenwave import generates lanes`,
         );
       }
       process.stdout.write(detectorsText(district, intersection));
@@ -122,7 +124,7 @@ const printCsv = async (log: CabinetLog, since: number): Promise<void> => {
     }
     yield begin;
   };
-  // Whoever reads the beginning alone closes the pipe.
+  // Ignore EPIPE: a reader such as `head` closes the pipe early.
   await pipeline(Readable.from(parts()), process.stdout, { end: false }).catch((error) => {
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
   });

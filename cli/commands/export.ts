@@ -1,6 +1,6 @@
 /**
- * `greenwave export DISTRICT.json`: writes what a district file contains in the formats of other
- * programs. Each format has an option and a file of its own.
+ * `greenwave export DISTRICT.json`: converts a district file to the formats of other tools. Each
+ * format has its own option and its own module.
  */
 import { writeFileSync } from 'node:fs';
 import { Option } from 'commander';
@@ -26,7 +26,10 @@ interface ExportArguments {
   readonly json?: true;
 }
 
-/** A file in another format: `count` things called `noun`. */
+/**
+ * The result of an export. `count` is the number of exported items, and `noun` is their name in the
+ * summary.
+ */
 interface ExportedFile {
   readonly text: string;
   readonly count: number;
@@ -35,60 +38,66 @@ interface ExportedFile {
 }
 
 export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
-  .argument('<district>', 'a district file')
+  .argument('<district>', 'district file')
   .option(
     '--sumo <network>',
-    'its signal programs, as an additional file for this SUMO network of the same streets',
+    'export the signal programs as an additional file for this SUMO network of the same streets',
   )
   .option(
     '--nema <utdf>',
-    'with --sumo: programs that follow sensors, with the rings, gaps and recalls of this file of Synchro',
+    'with --sumo: export actuated programs, using the rings, gaps and recalls from this Synchro file',
   )
-  .option('--plan <id>', 'with --nema: which timing plan of that file (default: the first)')
-  .option('--geojson', 'its map as GeoJSON, with signal groups and plans')
-  .option('--origin <lat,lon>', 'with --geojson: where the first intersection is, in degrees')
+  .option(
+    '--plan <id>',
+    'with --nema: timing plan to use from the Synchro file (default: the first)',
+  )
+  .option('--geojson', 'export a GeoJSON map, including signal groups and plans')
+  .option('--origin <lat,lon>', 'with --geojson: coordinates of the first intersection, in degrees')
   .option(
     '--status <file>',
-    'with --geojson: adds what greenwave status --json printed, green signals and alarms; - for standard input',
+    'with --geojson: add green signals and alarms from the output of ' +
+      'greenwave status --json; - reads standard input',
   )
-  .addOption(new Option('-o, --output <file>', 'where to write it').default('-', 'standard output'))
-  .option('--json', 'print the summary as one line of JSON')
+  .addOption(new Option('-o, --output <file>', 'output file').default('-', 'standard output'))
+  .option('--json', 'print the summary as JSON')
   .document({
-    notes: ['The summary and all warnings go to standard error.'],
+    notes: ['The summary and all warnings are written to standard error.'],
     examples: [
       {
-        does: 'Give a SUMO network the signal programs of a district',
+        does: 'Export the signal programs of a district for a SUMO network',
         run: `greenwave import test/integrations/sumo/two-lights.net.xml -o two-lights.json
 greenwave export two-lights.json --sumo test/integrations/sumo/two-lights.net.xml -o programs.add.xml`,
         prints: `…
 two-lights: 2 programs, 0 warnings, written to programs.add.xml`,
       },
       {
-        does: 'Let the signals of SUMO follow sensors, as the controllers in Synchro’s file do',
+        does: 'Export actuated SUMO programs that match the controllers in a Synchro file',
         run: `greenwave import test/integrations/synchro/main-street.csv -o main-street.json
 greenwave export main-street.json --sumo test/integrations/sumo/export/main-street.net.xml --nema test/integrations/synchro/main-street.csv -o nema.add.xml`,
         prints: `…
 main-street: 2 programs, 0 warnings, written to nema.add.xml`,
       },
       {
-        does: 'Draw a district on a map',
+        does: 'Export a district as a map',
         run: 'greenwave export districts/arterial.json --geojson --origin 50.11,8.68 -o map.geojson',
         prints: 'arterial: 16 features, 0 warnings, written to map.geojson',
       },
       {
-        does: 'Draw what its signals show now',
+        does: 'Export a map with the current signal states',
         run: `greenwave status --json > now.json
 greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status now.json -o map.geojson`,
         prints: 'arterial: 16 features, 0 warnings, written to map.geojson',
       },
     ],
-    exits: { 0: 'the file is written' },
+    exits: { 0: 'the file was written' },
   })
   .action(async (file: string, options: ExportArguments) => {
     const { output, json = false } = options;
     const isPrinted = output === '-';
     if (json && isPrinted) {
-      throw new OperatorError('--json needs -o FILE: the export is on standard output already');
+      throw new OperatorError(
+        '--json requires -o FILE, because the export would also be written to standard output',
+      );
     }
     if (!isPrinted) writing(output, () => assertWritableFile(output));
     const district = readDistrict(file);
@@ -105,22 +114,23 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
     }
   });
 
-/** In the format whose option was given. */
+/** Exports the district in the format that the options select. */
 const exported = async (
   district: District,
   { sumo, nema, plan, geojson, origin, status }: ExportArguments,
 ): Promise<ExportedFile> => {
   if (nema !== undefined && sumo === undefined) {
-    throw new OperatorError('--nema needs --sumo NET.net.xml, the network of the same streets');
+    throw new OperatorError('--nema requires --sumo NET.net.xml, a network of the same streets');
   }
   if (plan !== undefined && nema === undefined) {
-    throw new OperatorError('--plan needs --nema UTDF.csv, the file that has the plan');
+    throw new OperatorError('--plan requires --nema UTDF.csv, the file that contains the plan');
   }
-  if (status !== undefined && !geojson) throw new OperatorError('--status needs --geojson');
-  if (sumo !== undefined && geojson) throw new OperatorError('name one format, not two');
+  if (status !== undefined && !geojson) throw new OperatorError('--status requires --geojson');
+  if (sumo !== undefined && geojson)
+    throw new OperatorError('--sumo and --geojson cannot be used together');
   if (sumo !== undefined) {
     return sumoExport(district, sumo, nema === undefined ? undefined : { file: nema, plan });
   }
   if (geojson) return geojsonExport(district, { origin, status });
-  throw new OperatorError('name a format: --sumo NET.net.xml or --geojson');
+  throw new OperatorError('specify a format: --sumo NET.net.xml or --geojson');
 };

@@ -1,7 +1,6 @@
 /**
- * `greenwave generate`: writes tests of XState machines, made from the machines themselves, and
- * reports how much of each chart they cover. It takes the machines of Greenwave and those of any
- * module.
+ * `greenwave generate`: generates tests from XState machine definitions and reports the coverage of
+ * each statechart. Accepts Greenwave's own machines and machines exported by any module.
  */
 
 import { findMachines } from '../../integrations/generated-tests/machine-modules.ts';
@@ -23,33 +22,33 @@ interface Options {
 export const generateCommand: DocumentedCommand = new DocumentedCommand('generate')
   .argument(
     '[machine...]',
-    'modules that export machines, or machines of Greenwave (default: all of these)',
+    'modules that export machines, or names of Greenwave machines (default: all Greenwave machines)',
   )
-  .option('-o, --output <dir>', 'folder to write to', 'test/generated')
-  .option('--check', 'write nothing; fail if a file there is out of date')
-  .option('--coverage', 'write nothing; show how much of each chart is covered')
-  .option('--chart <file>', 'also write the coverage to a file for the page')
-  .option('--json', 'print what is covered as JSON lines')
+  .option('-o, --output <dir>', 'output directory', 'test/generated')
+  .option('--check', 'do not write files; fail if a generated file is out of date')
+  .option('--coverage', 'do not write files; show the coverage of each statechart')
+  .option('--chart <file>', 'also write the coverage to this file, for the web UI')
+  .option('--json', 'print the coverage as JSON lines')
   .document({
     examples: [
       {
-        does: 'Show how much of the election machine its tests cover',
+        does: 'Show the test coverage of the election machine',
         run: 'greenwave generate election --coverage',
-        prints: `┌──────────┬──────────┬─────────────┬────────────────┬──────┬────────────────────────┐
-│ machine  │ states   │ transitions │ guard outcomes │ rows │ steps tried            │
-├──────────┼──────────┼─────────────┼────────────────┼──────┼────────────────────────┤
-│ election │ 10 of 10 │ 55 of 55    │ 102 of 102     │ 350  │ 10,105, at most 9 deep │
-└──────────┴──────────┴─────────────┴────────────────┴──────┴────────────────────────┘`,
+        prints: `┌──────────┬──────────┬─────────────┬────────────────┬──────┬─────────────────────┐
+│ machine  │ states   │ transitions │ guard outcomes │ rows │ steps explored      │
+├──────────┼──────────┼─────────────┼────────────────┼──────┼─────────────────────┤
+│ election │ 10 of 10 │ 55 of 55    │ 102 of 102     │ 350  │ 10,105, max depth 9 │
+└──────────┴──────────┴─────────────┴────────────────┴──────┴─────────────────────┘`,
       },
       {
-        does: 'Write tests for your own machine',
+        does: 'Generate tests for your own machine',
         run: 'greenwave generate ./machine.js -o test',
         needs: 'a module that exports a machine',
       },
     ],
     exits: {
-      0: 'everything is covered, or has a reason why not',
-      1: 'something is not covered, and has no reason',
+      0: 'every statechart element is covered or declared unreachable',
+      1: 'a statechart element is neither covered nor declared unreachable',
     },
   })
   .action(async (names: readonly string[], options: Options) => {
@@ -59,7 +58,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
       if (chart !== undefined) assertWritableFile(chart);
     }
     const { suites, files } = generateTests(await findMachines(names, output), options);
-    if (!coverage && check) assertUpToDate(files, 'run this without --check');
+    if (!coverage && check) assertUpToDate(files, 'run this command without --check');
     if (!coverage && !check) writeFiles(files);
     const print = printer();
     if (options.json) for (const line of coverageLines(suites)) print(JSON.stringify(line));

@@ -1,7 +1,7 @@
 /**
- * `greenwave import NET.net.xml -o district.json`: imports a SUMO network, a map of OpenStreetMap, or
- * a UTDF file of Synchro, as a district file. The summary and the warnings go to standard error, so
- * that the file itself may go to standard output.
+ * `greenwave import NET.net.xml -o district.json`: converts a SUMO network, an OpenStreetMap
+ * extract or a Synchro UTDF file to a district file. The summary and the warnings are written to
+ * standard error, so that the district can be written to standard output.
  */
 import { Option } from 'commander';
 import {
@@ -27,7 +27,10 @@ import { reachOption } from '../options/options.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type Outlet, standard } from '../output/outlet.ts';
 
-/** The options as typed. Numbers are still text, so that an error can name the option. */
+/**
+ * Raw command-line options. Numbers are still strings, so that a parse error can include the option
+ * name.
+ */
 export interface ImportArguments {
   readonly output?: string;
   readonly name?: string;
@@ -44,31 +47,33 @@ export interface ImportArguments {
 export const importCommand: DocumentedCommand = new DocumentedCommand('import')
   .argument(
     '<network>',
-    'the network (NET.net.xml), a scenario (SCENARIO.sumocfg), which may have other signal programs, a map of OpenStreetMap (TOWN.osm), or Synchro’s data (UTDF.csv)',
+    'SUMO network (NET.net.xml), SUMO scenario (SCENARIO.sumocfg, which may override ' +
+      'signal programs), OpenStreetMap extract (TOWN.osm) or Synchro file (UTDF.csv)',
   )
-  .argument('[plans...]', 'more files of Synchro for the same streets: each becomes a plan')
+  .argument('[plans...]', 'additional Synchro files for the same streets, each imported as a plan')
   .addOption(
-    new Option('-o, --output <file>', 'where to write the district').default(
+    new Option('-o, --output <file>', 'output file for the district').default(
       '-',
       'standard output',
     ),
   )
-  .option('--name <name>', 'name of the district (default: that of the file)')
-  .option('--amber <seconds>', 'yellow, but for pedestrians (default: that of the network)')
-  .option('--red-clearance <seconds>', 'red of all after yellow (default: that of the network)')
-  .option('--min-green <seconds>', 'minimum green (default: that of the network, at most 5)')
+  .option('--name <name>', 'name of the district (default: the input file name)')
+  .option('--amber <seconds>', 'amber time for vehicle signals (default: from the network)')
+  .option('--red-clearance <seconds>', 'red clearance time (default: from the network)')
+  .option('--min-green <seconds>', 'minimum green time (default: from the network, at most 5)')
   .option(
     '--as-filed',
-    'clear people as fast as the network’s programs do, even if they walk slower',
+    'keep the network’s pedestrian clearance times, even if they are too short at walking speed',
   )
   .addOption(reachOption())
   .option(
     '--plan <id>',
-    'only this timing plan of Synchro’s data (default: the first, and as plans of the district all that fit to it)',
+    'import only this Synchro timing plan (default: the first, ' +
+      'plus all compatible ones as additional plans)',
   )
-  .option('--json', 'print the summary as one line of JSON')
+  .option('--json', 'print the summary as JSON')
   .document({
-    notes: ['The summary and all warnings go to standard error.'],
+    notes: ['The summary and all warnings are written to standard error.'],
     examples: [
       {
         does: 'Import a network of two intersections',
@@ -77,13 +82,13 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
 two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
       },
     ],
-    exits: { 0: 'the district is written' },
+    exits: { 0: 'the district file was written' },
   })
   .action((network: string, planFiles: string[], options: ImportArguments) =>
     runImport(network, { ...options, planFiles }),
   );
 
-/** Runs the command. When it rejects with `OperatorError`, it has written nothing. */
+/** Runs `greenwave import`. Nothing has been written if it rejects with an `OperatorError`. */
 export const runImport = async (
   file: string,
   options: ImportArguments,
@@ -92,7 +97,9 @@ export const runImport = async (
   const { output = '-', json = false } = options;
   const times = parseTimes(options);
   if (json && output === '-') {
-    throw new OperatorError('--json needs -o FILE: the district is on standard output already');
+    throw new OperatorError(
+      '--json requires -o FILE, because the district would also be written to standard output',
+    );
   }
   if (output !== '-') writing(output, () => assertWritableFile(output));
   const result = await importFile(file, options, times);
@@ -117,21 +124,25 @@ const importFile = async (
   if (await isUtdfFile(file)) {
     if (Object.keys(times).length > 0) {
       throw new OperatorError(
-        `${file} has ambers, clearances and minimum greens of its own: leave out --amber, --red-clearance, --min-green and --as-filed`,
+        `${file} defines its own amber, clearance and minimum green times; ` +
+          'remove --amber, --red-clearance, --min-green and --as-filed',
       );
     }
     return importSynchro(file, { name, plan, planFiles });
   }
   if (planFiles.length > 0) throw notUtdfError(file);
   if (plan !== undefined) {
-    throw new OperatorError(`--plan is for Synchro’s files, and ${file} is none; leave it out`);
+    throw new OperatorError(
+      `--plan requires a Synchro file, but ${file} is not one; remove the option`,
+    );
   }
   return importSumo(file, { ...times, name, rootDirectory: reach });
 };
 
-/** Nodes cannot run so many intersections together. */
+/** Returns the hint to split an imported network that is too large to run as one district. */
 const cityAdvice = (output: string): string =>
-  `a district has at most ${INTERSECTIONS_MAX} intersections: cut the city next (greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER)\n`;
+  `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
+  `greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER\n`;
 
 const parseTimes = ({
   amber,
@@ -152,7 +163,7 @@ const parseTimes = ({
 const parseSeconds = (option: string, text: string, { min, max }: NumberRange): number => {
   const value = text.trim() === '' ? Number.NaN : Number(text);
   if (value >= min && value <= max) return value;
-  throw new OperatorError(`${option} must be from ${min} to ${max} seconds, but is “${text}”`);
+  throw new OperatorError(`${option} must be between ${min} and ${max} seconds, but is “${text}”`);
 };
 
 const SCHEMA_URL = 'https://greenwave.example/schema/district.json';

@@ -1,5 +1,6 @@
 /**
- * `greenwave inspect`: a local inspector server, to which nodes stream that run with `--inspect`.
+ * `greenwave inspect`: runs a local inspector server that receives events from nodes started with
+ * `--inspect`.
  */
 
 import { Option } from 'commander';
@@ -25,31 +26,31 @@ interface Options {
 export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect')
   .option(
     '--port <number>',
-    'port on 127.0.0.1; 0 takes a free one',
+    'port to listen on at 127.0.0.1; 0 selects a free port',
     wholeNumber(0, 65_535),
     INSPECTOR_PORT,
   )
   .option(
     '--keep <megabytes>',
-    'how much is kept for viewers that join later',
+    'size of the history buffer for viewers that connect later',
     wholeNumber(1, 4096),
     64,
   )
   .addOption(
-    new Option('--frame <url>', 'inspector that the page shows')
+    new Option('--frame <url>', 'URL of the inspector to embed in the web page')
       .argParser(webPage)
       .default(HOSTED_INSPECTOR, HOSTED_INSPECTOR.href),
   )
-  .option('--json', 'print what happens as JSON lines')
+  .option('--json', 'print events as JSON lines')
   .document({
     examples: [
       {
-        does: 'Start it on a free port; it prints how to start the nodes',
+        does: 'Start the server on a free port and print the command that connects the nodes',
         run: 'greenwave inspect --port 0',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal' },
+    exits: { 0: 'stopped by a signal' },
   })
   .action(async ({ port: asked, keep, frame, json }: Options) => {
     const print = livePrinter();
@@ -58,7 +59,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, tell });
     const port = await server.listen(asked).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
-      throw new OperatorError(`port ${asked} is not free; take another by --port`);
+      throw new OperatorError(`port ${asked} is already in use; choose another with --port`);
     });
     const stopped = stopSignal();
     const page = `http://127.0.0.1:${port}`;

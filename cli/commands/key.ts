@@ -1,5 +1,6 @@
 /**
- * `greenwave key`: makes the keys of a district, and rotates them in three steps while it runs.
+ * `greenwave key`: creates the keys of a district, and rotates them in three steps without
+ * downtime.
  */
 
 import { makeKeys } from '../../runtime/keys/key-creation.ts';
@@ -11,40 +12,56 @@ import { limitCommand } from './limited-key.ts';
 
 export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
   .enablePositionalOptions()
-  .argument('<file>', 'key file to make')
-  .option('--no-operator', 'make no key for operators: whoever has the key file may command')
-  .option('--json', 'print one JSON object')
+  .argument('<file>', 'key file to create')
+  .option(
+    '--no-operator',
+    'do not create an operator key; anyone who has the key file can then issue commands',
+  )
+  .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'FILE is for nodes, and for people who only watch. It holds the secret of the district, and what verifies operators. The file with .operator before its ending is for operators: it also holds what they sign with. Copy the first to each host in a safe way (scp), and the second to no node. Both have mode 600, and are refused when others may read them.',
-      '`greenwave key rotate` replaces the secret while the district runs, in three steps. After each, copy all files to all hosts and wait until every node reports that it has taken them (within seconds). Step 1 adds a new key, which is accepted beside the old one. Step 2 signs with the new key and still accepts the old one. Step 3 removes the old one.',
-      '`greenwave key limit` makes a key for a gateway or a colleague who may order some things only. Nodes know it at once, and refuse whatever it may not. To take it back, rotate the keys without its file.',
-      'A file that missed a step no longer fits, and its owner is locked out. `greenwave key repair` gives it the keys of the file that the nodes use.',
+      'FILE is for nodes and read-only users. It contains the district’s shared secret and ' +
+        'the public key that verifies operator commands. A second file, with .operator before ' +
+        'the extension, is for operators and also contains their signing key. Copy FILE to ' +
+        'each host over a secure channel such as scp. Never copy the operator key to a node. ' +
+        'Both files are created with mode 600, and are rejected if other users can read them.',
+      '`greenwave key rotate` replaces the secret of a running district in three steps. ' +
+        'After each step, distribute all files to their hosts and wait until every node ' +
+        'reports that it has reloaded them, which takes a few seconds. Step 1 adds a new ' +
+        'key that is accepted alongside the old one. Step 2 signs with the new key and ' +
+        'still accepts the old one. Step 3 removes the old key.',
+      '`greenwave key limit` creates a restricted key for a gateway or user ' +
+        'that may issue only certain commands. Nodes accept the key immediately ' +
+        'and reject all commands outside its scope. To revoke a restricted key, ' +
+        'rotate the keys without including its file.',
+      'A key file that missed a rotation step is out of date, and its owner is locked out. ' +
+        '`greenwave key repair` updates it from the key file that the nodes use.',
     ],
     examples: [
       {
-        does: 'Make town.key and town.operator.key',
+        does: 'Create town.key and town.operator.key',
         run: 'greenwave key town.key',
-        prints: `Key 1f0c2a9b is made.
+        prints: `Created key 1f0c2a9b.
   town.key  for nodes (--key-file)
   town.operator.key  for operators: plan, order, contract, preempt, priority, clear, recover`,
       },
       {
-        does: 'Do the next step of a rotation',
+        does: 'Perform the next rotation step',
         run: 'greenwave key rotate town.key town.operator.key',
       },
       {
-        does: 'Make a key that may only choose plans and give orders, at a3',
+        does: 'Create a key that is restricted to plans and overrides at a3',
         run: 'greenwave key limit town.operator.key rsmp.key --commands order,plan --intersection a3',
-        prints: 'rsmp.key is made, for order, plan at a3. Name it too when you rotate keys.',
+        prints:
+          'Created rsmp.key, restricted to order, plan at a3. Include it when you rotate keys.',
       },
       {
-        does: 'Let operators in again whose file missed a step',
+        does: 'Repair an operator key file that missed a rotation step',
         run: 'greenwave key repair town.key town.operator.key',
-        prints: 'town.operator.key has the keys of town.key.',
+        prints: 'Updated town.operator.key with the keys from town.key.',
       },
     ],
-    exits: { 0: 'made, or the step is done' },
+    exits: { 0: 'the keys were created or updated' },
   })
   .action((file: string, options: { operator: boolean; json?: true }) => {
     printResult(makeKeys(file, options.operator), options, madeText);
@@ -52,21 +69,22 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
 
 keyCommand
   .command('rotate')
-  .description('Do the next step of a rotation in all these files alike')
-  .argument('<files...>', 'key files of one district: of nodes and of operators')
-  .option('--json', 'print one JSON object')
+  .description('Perform the next rotation step on all given key files')
+  .argument('<files...>', 'node and operator key files of one district')
+  .option('--json', 'print the result as JSON')
   .action((files: string[], options: { json?: true }) => {
     printResult(rotate(files), options, rotatedText);
   });
 
 keyCommand
   .command('repair')
-  .description('Give files that missed a step of a rotation the keys of one that did not')
+  .description('Update key files that missed a rotation step from an up-to-date key file')
   .argument('<newest>', 'key file that the nodes use')
-  .argument('<files...>', 'key files of the same district that do not fit any more')
+  .argument('<files...>', 'outdated key files of the same district')
   .action((newest: string, files: string[]) => {
     repair(newest, files);
-    for (const file of files) process.stdout.write(`${file} has the keys of ${newest}.\n`);
+    for (const file of files)
+      process.stdout.write(`Updated ${file} with the keys from ${newest}.\n`);
   });
 
 keyCommand.addCommand(limitCommand);

@@ -1,9 +1,8 @@
 /**
- * `greenwave lamps`: runs the lamp drivers of one or more intersections in a process of their own.
- *
- * The lamps are shown in the terminal, kept in memory, or written to files like those of GPIO pins.
- * With `--json` every change is also a line on standard output, for programs that check or draw
- * them.
+ * `greenwave lamps`: runs the lamp drivers of one or more intersections in a dedicated process.
+ * Lamp states are shown in the terminal, held in memory, or written to GPIO-style files. With
+ * `--json`, every change is also printed to standard output, for tools that check or display the
+ * lamps.
  */
 
 import { Option } from 'commander';
@@ -38,7 +37,7 @@ import {
 } from '../options/options.ts';
 import { jsonJournal, plainJournal, writeToBoth } from '../output/lamp-lines.ts';
 
-/** How long the end of a driver waits for its output at most. In milliseconds. */
+/** Maximum time to wait for the output to be flushed when the lamp driver exits. */
 const OUTPUT_MS_MAX = 200;
 const endOutput = () => endLog(OUTPUT_MS_MAX);
 
@@ -53,47 +52,66 @@ interface Options {
   readonly eventLog?: string;
 }
 
-/** Ends after SIGTERM or SIGINT, when all lamps are red. A second signal ends it at once. */
+/**
+ * The `lamps` command. After SIGTERM or SIGINT, it exits once all lamps are red. A second signal
+ * makes it exit immediately.
+ */
 export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   .argument('<district>', 'district file')
-  .argument('[intersection...]', 'which intersections to drive (default: all)')
+  .argument('[intersection...]', 'intersections to control (default: all)')
   .addOption(
-    new Option('--driver <kind>', 'where lamps are shown: terminal, memory, or files:DIR')
+    new Option('--driver <kind>', 'lamp output: terminal, memory or files:DIR')
       .argParser(lampsKind)
       .default({ kind: 'terminal' }, 'terminal'),
   )
-  .option('--socket <path>', 'Unix socket to listen on (for one intersection only)')
-  .option('--linger <seconds>', 'end when no node has been connected for this long', seconds)
+  .option('--socket <path>', 'Unix socket to listen on (requires a single intersection)')
+  .option('--linger <seconds>', 'exit after no node has been connected for this long', seconds)
   .option(
     '--latch <dir>',
-    'folder in which a latch to flashing outlives this process (default: in the state folder)',
+    'directory in which latched faults persist across restarts (default: in the state directory)',
   )
   .addOption(keyFileOption())
-  .option('--json', 'print journal lines')
+  .option('--json', 'print the journal as JSON lines')
   .addOption(eventLogOption())
   .addOption(crashesOption())
   .document({
     notes: [
-      'With `--driver files:DIR` each bulb is a file, as of GPIO pins: DIR/INTERSECTION/GROUP/BULB/value holds 1 for on and 0 for off. BULB is red, amber or green (for pedestrians red or green). DIR/INTERSECTION is made if it is missing. To drive pins, make BULB a link to /sys/class/gpio/gpioN. To check lamps by inputs of their own, make BULB-sensed such a link too.',
-      'Bulbs are read back after each change and four times a second. A bulb that does not follow its switch, or cannot be switched, latches the intersection to flashing until `greenwave clear`. With `--key-file` only an operator can clear it.',
-      'SIGTERM or SIGINT ends every green as soon as its minimum is over, with its amber, then the process. A second signal ends it at once. Whatever stops the process has to wait for that, or greens stay lit. At its start the driver prints how long it may take: the longest minimum green, amber and red clearance of a signal group together. systemd waits for `TimeoutStopSec`, Docker for `stop_grace_period` or `docker stop --time` (10 seconds by default), Kubernetes for `terminationGracePeriodSeconds` (30 seconds).',
-      'Nothing that reads its output can stop the driver: a paused terminal, a program that ends, a full disk. What cannot be written in time is left out and counted.',
+      'With `--driver files:DIR`, each bulb is a GPIO-style file: ' +
+        'DIR/INTERSECTION/GROUP/BULB/value contains 1 for on and 0 for off. BULB is red, ' +
+        'amber or green (red or green for pedestrians). DIR/INTERSECTION is created if it ' +
+        'does not exist. To drive real pins, make BULB a symbolic link to ' +
+        '/sys/class/gpio/gpioN. To monitor lamps through separate inputs, link BULB-sensed in ' +
+        'the same way.',
+      'The driver reads back the bulbs after each change and four times per second. ' +
+        'If a bulb does not match its commanded state or cannot be switched, the ' +
+        'intersection is latched to flashing until `greenwave clear` is run. With ' +
+        '`--key-file`, clearing the latch requires the operator key.',
+      'On SIGTERM or SIGINT, the driver ends each green after its minimum time, shows amber, ' +
+        'and then exits. A second signal makes it exit immediately. The process manager must ' +
+        'wait for this sequence, or greens stay lit. At startup, the driver prints the maximum ' +
+        'shutdown time: the largest sum of minimum green, amber and red clearance of any ' +
+        'signal group. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
+        'or `docker stop --time` in Docker (10 seconds by default), or ' +
+        '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
+      'Output never blocks or stops the driver, even if the terminal is ' +
+        'paused, the reading process exits or the disk is full. Lines that ' +
+        'cannot be written in time are dropped and counted.',
     ],
     examples: [
       {
-        does: 'Drive the lamps of one intersection, and show them in the terminal',
+        does: 'Control the lamps of one intersection and show them in the terminal',
         run: 'greenwave lamps districts/arterial.json a3',
         isEndless: true,
       },
       {
-        does: 'Drive them as files',
+        does: 'Write the lamp states to files',
         run: 'greenwave lamps districts/arterial.json a3 --driver files:lamps',
         isEndless: true,
       },
     ],
     exits: {
-      0: 'it was stopped by a signal, or ended after --linger',
-      4: 'it crashed; the message names the report',
+      0: 'stopped by a signal, or the --linger time expired',
+      4: 'the lamp driver crashed; the error message contains the path of the crash report',
     },
   })
   .action(async (file: string, ids: string[], options: Options) => {
@@ -101,10 +119,13 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const intersections = chosenIntersections(file, district, ids);
     const { json, driver, socket, latch, keyFile } = options;
     if (socket !== undefined && intersections.length !== 1) {
-      throw new OperatorError(`--socket is for one intersection, not ${intersections.length}`);
+      throw new OperatorError(
+        `--socket requires exactly one intersection, but ${intersections.length} are selected`,
+      );
     }
     if (driver.kind === 'files') makeFolder(driver.folder);
-    // Before any lamp is lit: from here on nothing that is printed can stop this process.
+    // Switch to non-blocking output before any lamp is lit, so that printing cannot stall this
+    // process.
     openLog();
     const say = livePrinter();
     const printed = json ? jsonJournal(liveJsonPrinter()) : plainJournal(say, driver);
@@ -112,8 +133,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const recordLine = handleCrashes({
       name: 'lamps',
       folder: options.crashes ?? crashFolder(district),
-      // The lamp driver is the last safety check. After an error in it, the intersection stays
-      // latched until somebody has looked.
+      // The lamp driver is the last safety check. After it crashes, the intersection stays latched
+      // until an operator has inspected it.
       safe: (reason) => running?.fail(reason),
       tell: (message) => complain(`greenwave: ${message}`),
       told: endOutput,
@@ -144,7 +165,11 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     if (!json) {
       const names = intersections.map(({ id }) => id).join(', ');
       const stopS = Math.ceil(Math.max(...intersections.map(stopMsMaxOf)) / 1000);
-      say(pc.dim(`drives the lamps of ${names}; a stop may take ${stopS} s, to end greens`));
+      say(
+        pc.dim(
+          `controlling the lamps of ${names}; shutdown may take up to ${stopS} s to end greens safely`,
+        ),
+      );
     }
     await stopped;
     await lamps.end();

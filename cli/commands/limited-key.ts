@@ -1,4 +1,7 @@
-/** `greenwave key limit`: makes a key that may order some things only, for a gateway or a colleague. */
+/**
+ * `greenwave key limit`: creates a restricted key, which authorises a gateway or user to issue only
+ * certain commands.
+ */
 import { Command, Option } from 'commander';
 import { LIMITED_COMMANDS, type OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { makeLimitedKey } from '../../runtime/keys/key-creation.ts';
@@ -10,22 +13,28 @@ interface Options {
 }
 
 export const limitCommand: Command = new Command('limit')
-  .description('Make a key that may order some things only, such as for `greenwave rsmp`')
-  .argument('<operators>', 'key file of the operators, who sign what the new key may do')
-  .argument('<file>', 'key file to make')
+  .description(
+    'Create a key that is restricted to certain commands, for example for `greenwave rsmp`',
+  )
+  .argument('<operators>', 'operator key file, used to sign the permissions of the new key')
+  .argument('<file>', 'key file to create')
   .addOption(
-    new Option('--commands <list>', `what it may order: ${LIMITED_COMMANDS.join(', ')}`)
+    new Option('--commands <list>', `allowed commands: ${LIMITED_COMMANDS.join(', ')}`)
       .argParser(listOf(LIMITED_COMMANDS))
       .makeOptionMandatory(),
   )
-  .option('--intersection <list>', 'only at these intersections, such as a1,a2', listOf())
+  .option(
+    '--intersection <list>',
+    'restrict the key to these intersections, such as a1,a2',
+    listOf(),
+  )
   .action((operators: string, file: string, { commands, intersection = [] }: Options) => {
     const limits = makeLimitedKey(operators, file, {
       commands: LIMITED_COMMANDS.filter((word) => commands.includes(word)),
       intersections: [...new Set(intersection)],
     });
     process.stdout.write(
-      `${file} is made, for ${textOf(limits)}. Name it too when you rotate keys.\n`,
+      `Created ${file}, restricted to ${textOf(limits)}. Include it when you rotate keys.\n`,
     );
   });
 

@@ -1,7 +1,7 @@
 /**
- * `greenwave measures`: computes performance measures of traffic signals from the high-resolution
- * event logs of any controller. Results go to standard output or to files, all remarks to standard
- * error.
+ * `greenwave measures`: computes traffic signal performance measures from the high-resolution event
+ * logs of any controller. Results are written to standard output or to files, and diagnostics to
+ * standard error.
  */
 import { InvalidArgumentError, Option } from 'commander';
 import {
@@ -28,7 +28,7 @@ interface Options {
 
 const NAMES = MEASURE_NAMES.join(', ');
 
-const binMinutes = (text: string): number => {
+const parseBinMinutes = (text: string): number => {
   const minutes = BIN_MINUTES.find((bin) => `${bin}` === text);
   if (minutes !== undefined) return minutes;
   throw new InvalidArgumentError(`It must be one of ${BIN_MINUTES.join(', ')}.`);
@@ -41,30 +41,53 @@ const measuresNamed = (
   const found = text.split(',').map((name) => MEASURE_NAMES.find((known) => known === name));
   const known = found.filter((measure) => measure !== undefined);
   if (known.length === found.length) return [...before, ...known];
-  throw new InvalidArgumentError(`There are ${NAMES}. Logs stand before this option.`);
+  throw new InvalidArgumentError(
+    `Valid measures are ${NAMES}. List the log files before this option.`,
+  );
 };
 
-/** How many rows people see of each measure: an overview of all, or the ones that they chose. */
+/**
+ * Maximum number of table rows shown per measure: in the overview, and for measures selected with
+ * `--measure`.
+ */
 const ROWS_SHOWN = { overview: 5, chosen: 1_000 };
 
 export const measuresCommand: DocumentedCommand = new DocumentedCommand('measures')
-  .argument('<logs...>', 'event logs: CSV, Econolite .dat or .datZ, MAXTIME XML, Parquet')
-  .option('--detectors <file>', 'which detector serves which phase, and as what')
-  .option('--bin <minutes>', 'length of the intervals', binMinutes, BIN_MINUTES_DEFAULT)
-  .addOption(
-    new Option('--measure <name...>', `only these: some of ${NAMES}`).argParser(measuresNamed),
+  .argument(
+    '<logs...>',
+    'event logs in CSV, Econolite (.dat or .datZ), MAXTIME XML or Parquet format',
   )
-  .option('--device <id>', 'the cabinet of logs that name none (default: by the name of the file)')
-  .option('-o, --output <folder>', 'write a file for each measure: CSV, or JSON lines with --json')
-  .addOption(new Option('--json', 'print a JSON object a row').conflicts('csv'))
-  .option('--csv', 'print tables for spreadsheets')
+  .option(
+    '--detectors <file>',
+    'detector configuration, which gives the phase and function of each detector',
+  )
+  .option(
+    '--bin <minutes>',
+    'length of the aggregation intervals',
+    parseBinMinutes,
+    BIN_MINUTES_DEFAULT,
+  )
+  .addOption(
+    new Option('--measure <name...>', `measures to compute, from: ${NAMES}`).argParser(
+      measuresNamed,
+    ),
+  )
+  .option(
+    '--device <id>',
+    'device id for logs that do not contain one (default: derived from the file name)',
+  )
+  .option('-o, --output <folder>', 'write one file per measure: CSV, or JSON lines with --json')
+  .addOption(new Option('--json', 'print one JSON object per row').conflicts('csv'))
+  .option('--csv', 'print the tables as CSV')
   .document({
     notes: [
-      'Logs of one or more cabinets may be given in any order, and may overlap. Times are those of the cabinet’s clock. docs/measures.md says what each measure means, and how the file of detectors is made.',
+      'You can pass logs from one or more cabinets, in any order, and they may overlap. ' +
+        'Timestamps are in the local time of the cabinet. See docs/measures.md for the ' +
+        'definition of each measure and the format of the detector configuration.',
     ],
     examples: [
       {
-        does: 'See which share of vehicles came on green',
+        does: 'Show the share of vehicles that arrived on green',
         run: 'greenwave measures examples/event-log/main-street.csv --detectors examples/event-log/detectors.csv --measure arrival_on_green',
         prints: `arrival_on_green: share of vehicles that came on green
 ┌─────────────────────┬──────────┬───────┬──────────────────┬─────────────┐
@@ -75,11 +98,11 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
 └─────────────────────┴──────────┴───────┴──────────────────┴─────────────┘`,
       },
       {
-        does: 'Write all measures that need no detectors as CSV, by the half hour',
+        does: 'Write all measures that need no detectors as CSV, in 30-minute intervals',
         run: 'greenwave measures examples/event-log/main-street.csv --bin 30 -o measures',
       },
     ],
-    exits: { 0: 'the measures are printed or written' },
+    exits: { 0: 'the measures were printed or written' },
   })
   .action((logs: string[], options: Options) => run(logs, options));
 

@@ -1,7 +1,7 @@
 /**
- * `greenwave metrics`: serves the figures of the nodes and lamp drivers on this host to Prometheus.
- * It reads them at their local sockets when it is asked, so none of them opens a port or waits for a
- * reader.
+ * `greenwave metrics`: serves Prometheus metrics for the nodes and lamp drivers on this host. The
+ * exporter queries their local sockets on each scrape, so nodes and drivers never open a metrics
+ * port or wait for a scraper.
  */
 
 import { serveMetrics } from '../../integrations/prometheus/metrics-server.ts';
@@ -22,34 +22,40 @@ interface Options {
 
 export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics')
   .addArgument(districtArgument())
-  .argument('[node...]', 'nodes that should run on this host (default: those that are found)')
+  .argument('[node...]', 'nodes that are expected to run on this host (default: all nodes found)')
   .addOption(interfaceOption())
   .option(
     '--port <number>',
-    'port to listen on; 0 takes a free one',
+    'port to listen on; 0 selects a free port',
     wholeNumber(0, 65_535),
     METRICS_PORT,
   )
   .document({
     notes: [
-      'Run one on each host, as the user of the nodes and with their TMPDIR. `/metrics` is for Prometheus, `/healthz` answers while this process runs, and `/readyz` when all nodes and lamp drivers of this host do. `greenwave up` serves the same beside its page. docs/metrics.md has all metrics, alert rules and a dashboard.',
+      'Run one exporter on each host, as the same user and with the same TMPDIR as the ' +
+        'nodes. `/metrics` is the Prometheus endpoint. `/healthz` succeeds while this process ' +
+        'is running, and `/readyz` succeeds while all nodes and lamp drivers on this host are ' +
+        'running. `greenwave up` serves the same endpoints alongside its web UI. See ' +
+        'docs/metrics.md for all metrics, alert rules and a dashboard.',
     ],
     examples: [
       {
-        does: 'Serve the figures of the nodes on this host',
+        does: 'Serve metrics for the nodes on this host',
         run: 'greenwave metrics',
         prints: 'http://127.0.0.1:9748/metrics',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal' },
+    exits: { 0: 'stopped by a signal' },
   })
   .action(async (file: string, nodes: string[], { interface: host, port }: Options) => {
     const district = readDistrict(file);
     const known = district.intersections.flatMap(nodesOf);
     const unknown = nodes.find((node) => !known.includes(node));
     if (unknown !== undefined) {
-      throw new OperatorError(`${file} has no node ${unknown}; it has ${known.join(', ')}`);
+      throw new OperatorError(
+        `${file} has no node ${unknown}; available nodes: ${known.join(', ')}`,
+      );
     }
     const absent = absence(host);
     if (absent !== undefined) throw new OperatorError(absent);

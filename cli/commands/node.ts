@@ -1,4 +1,4 @@
-/** `greenwave node`: runs one node of a district in a process of its own. */
+/** `greenwave node`: runs one node of a district in a dedicated process. */
 
 import pc from 'picocolors';
 import type { GreenwaveNode } from '../../actors/node.ts';
@@ -44,7 +44,7 @@ import {
 } from '../options/options.ts';
 import { plainPrinter } from '../output/node-printer.ts';
 
-/** How long a node that crashed waits for its output at most. In milliseconds. */
+/** Maximum time to wait for the output to be flushed after a node crashes. */
 const CRASH_OUTPUT_MS_MAX = 200;
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
@@ -64,23 +64,25 @@ interface Options extends KeyOptions {
 
 export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .argument('<district>', 'district file')
-  .argument('<node>', 'which node of the district this is')
+  .argument('<node>', 'id of this node in the district file')
   .addOption(interfaceOption())
   .addOption(keyFileOption())
   .addOption(insecureOption())
   .addOption(ttlOption())
   .option(
     '--port <number>',
-    'first TCP port to try (default: that of the district file)',
+    'first TCP port to try (default: from the district file)',
     wholeNumber(1, 65_535),
   )
-  .option('--data <dir>', 'folder for the store of the node (default: none; the node forgets)')
+  .option('--data <dir>', 'data directory of the node (default: none; state is not persisted)')
   .option(
     '--lamps <socket>',
-    'Unix socket of the lamp driver, or `own` to wait for that of the intersection (default: that one; it is started if there is none)',
+    'Unix socket of the lamp driver, or `own` to wait for a driver on ' +
+      'the intersection’s socket (default: use the intersection’s ' +
+      'socket, and start a driver if none is running)',
   )
   .addOption(inspectOption())
-  .option('--reference', 'deprecated, no effect: a node always runs on XState’s own interpreter')
+  .option('--reference', 'deprecated and ignored: a node always runs on the XState interpreter')
   .option('--json', 'print the journal as JSON lines')
   .addOption(contentsOption())
   .addOption(eventLogOption())
@@ -88,17 +90,17 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .document({
     examples: [
       {
-        does: 'Run the first node, with a store on disk',
+        does: 'Run the first node with a persistent store',
         run: 'greenwave node districts/arterial.json n1 --data store/n1',
-        prints: 'n1 serves a1 of arterial, keeps store/n1',
+        prints: 'n1 controls a1 in arterial, storing data in store/n1',
         isEndless: true,
       },
     ],
     exits: {
-      0: 'it was stopped by a signal',
-      1: 'it failed',
+      0: 'stopped by a signal',
+      1: 'the node failed',
       3: 'another node with this id is running',
-      4: 'it crashed; the message names the report',
+      4: 'the node crashed; the error message contains the path of the crash report',
     },
   })
   .action(async (file: string, id: string, options: Options) => {
@@ -106,7 +108,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     const intersection = intersectionOf(district, id);
     if (!intersection) {
       const known = district.intersections.map(({ node }) => node).join(', ');
-      throw new OperatorError(`${file} has no node ${id}; it has ${known}`);
+      throw new OperatorError(`${file} has no node ${id}; available nodes: ${known}`);
     }
     await runUntilStopped({ file, id, district, intersection }, options);
   });
@@ -122,14 +124,14 @@ const runUntilStopped = async (
   { file, id, district, intersection }: NodeToRun,
   options: Options,
 ) => {
-  // A driver that this process starts shares its output, which would block from then on.
+  // A lamp driver started by this process inherits its output and would switch it to blocking mode.
   if (options.lamps === undefined) openLog();
   let hasStartedDriver = false;
   const say = options.json ? () => {} : livePrinter();
   const print = options.json ? liveJsonPrinter() : plainPrinter(say, () => hasStartedDriver);
   const tell = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
-  // A crash needs no action for the lamps: their driver is a process of its own, and ends every
-  // green safely.
+  // The crash handler does not touch the lamps: the lamp driver is a separate process and ends
+  // every green safely.
   const recordLine = handleCrashes({
     name: id,
     folder: options.crashes ?? crashFolder(district),
@@ -144,7 +146,8 @@ const runUntilStopped = async (
   const ended = new Promise<number>((settle) => {
     resolve = settle;
   });
-  // A signal that came during the start would leave a lamp driver behind.
+  // Handle stop signals before starting the lamp driver, or a signal during startup would orphan
+  // it.
   onStopSignal(() => resolve(0));
   const lamps = await findOrStartLampDriver({
     file,
@@ -153,7 +156,7 @@ const runUntilStopped = async (
     socket: options.lamps,
     driverArguments: [...keyFileArguments(options), ...eventLogArguments(options)],
     sharesJournal: options.json === true,
-    onStart: () => say(pc.dim(`starts a lamp driver for ${intersection.id}`)),
+    onStart: () => say(pc.dim(`starting a lamp driver for ${intersection.id}`)),
   });
   hasStartedDriver = lamps.child !== undefined;
   const shown = ({ type: _, ...line }: LampsShowing) =>
@@ -168,8 +171,8 @@ const runUntilStopped = async (
   });
   const began = (begun: GreenwaveNode, { isVolatile }: Store) => {
     begun.watch(eventLog.see);
-    const kept = isVolatile ? 'keeps nothing on disk' : `keeps ${data}`;
-    const startText = `${id} serves ${intersection.id} of ${district.name}, ${kept}`;
+    const kept = isVolatile ? 'without persistent storage' : `storing data in ${data}`;
+    const startText = `${id} controls ${intersection.id} in ${district.name}, ${kept}`;
     say(pc.dim(startText));
   };
   const node = await runNode({
@@ -203,7 +206,7 @@ const runUntilStopped = async (
   process.exitCode = await ended;
   await node.stop();
   await eventLog.end();
-  // A lamp driver that this process started ends with it, when its lamps are red.
+  // Stop the lamp driver if this process started it. The driver exits once its lamps are red.
   if (!isShared(intersection)) lamps.child?.kill('SIGTERM');
 };
 

@@ -1,6 +1,6 @@
 /**
- * `greenwave order`: has intersections flash, go dark, stand at a stage or run by fixed times until
- * further notice, forces sensors and inputs, and lists what stands by order.
+ * `greenwave order`: sets, ends and lists operator overrides: yellow flash, dark mode, manual
+ * control, fixed-time control, and forced sensors and inputs.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -31,30 +31,51 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .usage(
     '[options] [district]\n       greenwave order [options] <intersection> <order> [district]\n       greenwave order [options] --all <order> [district]',
   )
-  .argument('[words...]', 'intersection (not with --all) and order, then the district file')
-  .option('--all', 'for all intersections of the district')
-  .option('--next', 'with stage: the one that follows')
-  .option('--for <duration>', 'end after this time: 90s, 30m, 2h, 3d', longDuration)
+  .argument('[args...]', 'intersection (omit with --all), order, and optionally the district file')
+  .option('--all', 'apply the override to all intersections of the district')
+  .option('--next', 'with stage: advance to the next stage')
+  .option(
+    '--for <duration>',
+    'end the override after this duration, such as 90s, 30m, 2h or 3d',
+    longDuration,
+  )
   .option(
     '--until <time>',
-    'end at this time, in the district’s time zone: 17:30, or 2026-12-24T17:30',
+    'end the override at this time in the district’s time zone, such as 17:30 or 2026-12-24T17:30',
     timeToCome,
   )
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'Without an order, this lists what stands. Orders are: `flash` (yellow flash), `dark` (lamps off), `stage STAGE` or `stage --next` (manual control: the stage stays until the next order), `fixed` (fixed-time control, without sensors), and `normal`, which ends these. `flash`, `dark` and `stage` replace each other.',
-      '**People in the junction:** `flash` and `dark` last until their end, or until an order ends them, whoever gave it. They go on when the leader dies, when a node or its host is restarted, and after a power cut. Without `--for` or `--until` nothing but another order ends them. The lamps change safely: every green keeps its minimum, amber and clearance first. So do not go by the command: wait until you see the lamps flash. If it says that an intersection does not answer, the order may not have reached it.',
-      '`sensor SENSOR occupied` or `empty`, and `input preempt:GROUP` or `call:GROUP` with `on` or `off`, put your word in place of the hardware’s; `normal` takes it back. Sensors have the names that alarms show, or name a lane or an approach for all that senses there. What is forced always ends: after the time of the district file (`forcedHoursMax`, a day by default) at the latest. A preempt input that is forced off lets no train or fire engine through. Greenwave switches no outputs itself: `output OUTPUT on` is for programs beside it, which follow `orders.changed` in the journal.',
+      'An order is an operator override. Without an order, the command lists the active ' +
+        'overrides. The orders are `flash` (yellow flash), `dark` (lamps off), `stage STAGE` ' +
+        'or `stage --next` (manual control: the stage is held until the next order), `fixed` ' +
+        '(fixed-time control, ignoring sensors) and `normal`, which ends these overrides. ' +
+        '`flash`, `dark` and `stage` replace each other.',
+      '**If people are working in the intersection:** `flash` and `dark` stay active until ' +
+        'they expire or until any operator ends them. They survive a leader failure, a restart ' +
+        'of a node or its host, and a power cut. Without `--for` or `--until`, only another ' +
+        'order ends them. The lamps change safely: every green first completes its minimum ' +
+        'time, amber and red clearance. Therefore, do not rely on the command output; wait ' +
+        'until you see the lamps flash. If the command reports that an intersection did not ' +
+        'respond, the override may not have reached it.',
+      '`sensor SENSOR occupied` or `empty` overrides a sensor, and `input preempt:GROUP` or ' +
+        '`call:GROUP` with `on` or `off` overrides an input. The value `normal` restores the ' +
+        'hardware value. SENSOR is a sensor name as shown in alarms, or a lane or approach to ' +
+        'select all of its sensors. Forced values always expire, at the latest after ' +
+        '`forcedHoursMax` in the district file (one day by default). While a preemption input ' +
+        'is forced off, trains and emergency vehicles cannot trigger preemption through it. ' +
+        'Greenwave does not switch outputs itself: `output OUTPUT on` is for external programs ' +
+        'that watch `orders.changed` in the journal.',
     ],
     examples: [
       {
-        does: 'Let a3 flash yellow while people work there',
+        does: 'Set a3 to yellow flash during roadworks',
         run: 'greenwave order a3 flash --for 2h',
-        prints: 'a3 yellow flash: agreed as entry 45 after 12 ms, lamps after 9.4 s, until …',
+        prints: 'a3 yellow flash: committed as entry 45 after 12 ms, shown after 9.4 s, until …',
       },
       {
-        does: 'Show what stands by order',
+        does: 'List the active overrides',
         run: 'greenwave order',
         prints: `┌──────────────┬──────────────┬──────────────────┐
 │ intersection │ order        │ until            │
@@ -62,20 +83,23 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
 │ a3           │ yellow flash │ …`,
       },
       {
-        does: 'Go back to normal control',
+        does: 'Return to normal control',
         run: 'greenwave order a3 normal',
-        prints: 'a3 normal: agreed as entry 46 after 12 ms, lamps after 9.4 s',
+        prints: 'a3 normal: committed as entry 46 after 12 ms, shown after 9.4 s',
       },
       {
-        does: 'Control a1 by hand: the next stage, which stays',
+        does: 'Advance a1 to the next stage under manual control, then return to normal',
         run: 'greenwave order a1 stage --next\ngreenwave order a1 normal',
         prints:
-          'a1 stage s…: agreed as entry 47 after 12 ms, lamps after 9.4 s, until another order\na1 normal: …',
+          'a1 stage s…: committed as entry 47 after 12 ms, shown ' +
+          'after 9.4 s, until further notice\na1 normal: …',
       },
     ],
     exits: {
-      0: 'agreed, and the lamps follow it',
-      1: 'agreed, but an intersection did not answer or its lamps did not follow in time',
+      0: 'the override was committed and the lamps show it',
+      1:
+        'the override was committed, but an intersection did not ' +
+        'respond or its lamps did not change in time',
       2: NOT_DONE,
     },
   })

@@ -1,7 +1,7 @@
 /**
- * `greenwave plan`: has a running district adopt an operator's plan, from a file or as a change of the
- * plan in force, and prints when each node knew of it and when its lamps followed it. Or it leaves
- * the choice to the district again.
+ * `greenwave plan`: applies an operator plan to a running district, either from a file or as a
+ * change to the active plan. Prints when each node received the plan and when its lamps followed
+ * it. With `--automatic`, returns the district to automatic plan selection.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -33,57 +33,69 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
   .usage(
     '[options] <file> [district]\n       greenwave plan [options] --cycle <seconds> | --offset <list> | --split <list> [district]\n       greenwave plan [options] --automatic [district]',
   )
-  .argument('[file]', 'a plan, or a district file with plans; not with a change or --automatic')
+  .argument(
+    '[file]',
+    'plan file, or district file with plans; omit with --cycle, --offset, --split or --automatic',
+  )
   .argument(
     '[district]',
-    'district file (default: FILE if it is one, else districts/arterial.json)',
+    'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
   )
-  .option('--plan <id>', 'which plan of a district file (default: the first)')
-  .option('--cycle <seconds>', 'change the plan in force: its common cycle', positive(600))
+  .option('--plan <id>', 'plan to use from a district file (default: the first)')
+  .option('--cycle <seconds>', 'change the common cycle length of the active plan', positive(600))
   .option(
     '--offset <list>',
-    'change the plan in force: INTERSECTION=SECONDS,…, when its first stage begins in the cycle',
+    'change offsets of the active plan (start of the first ' +
+      'stage in the cycle): INTERSECTION=SECONDS,…',
     orderedOffsets,
   )
   .option(
     '--split <list>',
-    'change the plan in force: INTERSECTION:STAGE=SECONDS,…, with amber and red clearance',
+    'change splits of the active plan (including amber and ' +
+      'red clearance): INTERSECTION:STAGE=SECONDS,…',
     orderedSplits,
   )
-  .option('--automatic', 'give the operator’s plan back: the district chooses its plans again')
+  .option('--automatic', 'release the operator plan and return to automatic plan selection')
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'The plan is checked against what the district has agreed on; all problems are listed. A plan that covers every intersection stays in force under the next leader, and at all hours, also those for which the district file has another plan. When an intersection is added, the leader makes a new plan for all.',
-      'With `--cycle`, `--offset` or `--split` the plan in force goes on with these changes, under a new name. In another cycle, or beside a changed split, the other stages share the rest as before, and never get less than their minimum. Such a plan is an operator’s plan as well.',
-      'An operator’s plan stays until another one comes or `--automatic` ends it. Then the district chooses by the time of day and the traffic again.',
-      'The command does not wait for nodes whose groups all wait for calls.',
+      'The plan is validated against the district’s committed state, and all errors are ' +
+        'listed. A plan that covers every intersection stays active after a leader change and ' +
+        'at all times of day, even when the district file schedules another plan. When an ' +
+        'intersection is added, the leader computes a new plan for the whole district.',
+      '`--cycle`, `--offset` and `--split` apply a modified copy of the active plan ' +
+        'under a new name. When the cycle or a split changes, the other stages share ' +
+        'the remaining time in the same proportions as before, and never get less than ' +
+        'their minimum. The result is also an operator plan.',
+      'An operator plan stays active until it is replaced or released with `--automatic`. ' +
+        'After a release, the district selects plans by time of day and traffic again.',
+      'The command does not wait for nodes whose signal groups are all served only on call.',
     ],
     examples: [
       {
-        does: 'Put the plan of the district file in force',
+        does: 'Apply the plan from the district file',
         run: 'greenwave plan districts/arterial.json',
-        prints: `plan progression is agreed as entry 44 of term 1, after 12 ms
-  known at      6 of 6 nodes after 14 ms (p50 13 ms, p99 14 ms)
+        prints: `plan progression committed as entry 44 of term 1, after 12 ms
+  received by   6 of 6 nodes after 14 ms (p50 13 ms, p99 14 ms)
   in effect at  6 of 6 nodes after 20.3 s (p50 12.2 s, p99 20.3 s)
 …`,
       },
       {
-        does: 'Make the cycle longer, and let a2 begin later',
+        does: 'Lengthen the cycle and increase the offset of a2',
         run: 'greenwave plan --cycle 80 --offset a2=25',
-        prints: `plan progression+1 is agreed as entry 45 of term 1, after 12 ms
+        prints: `plan progression+1 committed as entry 45 of term 1, after 12 ms
 …`,
       },
       {
-        does: 'Leave the choice to the district again',
+        does: 'Return to automatic plan selection',
         run: 'greenwave plan --automatic',
         prints:
-          'progression+1 is given back as entry 46 of term 1, after 12 ms. In force now: progression.t1.2',
+          'progression+1 released as entry 46 of term 1, after 12 ms. Active plan: progression.t1.2',
       },
     ],
     exits: {
-      0: 'agreed, and all lamps follow it',
-      1: 'agreed, but not all lamps followed in time',
+      0: 'the plan was committed and all lamps follow it',
+      1: 'the plan was committed, but not all lamps followed it in time',
       2: NOT_DONE,
     },
   })
@@ -105,18 +117,20 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     finish(result, options);
   });
 
-/** The plan in force is changed or given back, so there is no file with another one. */
+/**
+ * Rejects arguments that conflict with changing or releasing the active plan, such as a plan file.
+ */
 const requireAlone = (isChange: boolean, other: string | undefined, options: Options): void => {
   if (isChange && options.automatic) {
-    throw new OperatorError('--automatic ends an operator’s plan, and a change makes one: say one');
+    throw new OperatorError('--automatic cannot be combined with --cycle, --offset or --split');
   }
   if (other !== undefined || options.plan !== undefined) {
     const needless = options.plan === undefined ? other : `--plan ${options.plan}`;
-    throw new OperatorError(`this is about the plan in force: leave out "${needless}"`);
+    throw new OperatorError(`these options apply to the active plan; remove "${needless}"`);
   }
 };
 
-/** Prints the result, and ends the process. */
+/** Prints the result and exits the process. */
 const finish = (result: PlanResult, options: Options): never => {
   printResult(result, options, planText);
   process.exit(result.nodes.every(({ litMs, onCall }) => litMs !== null || onCall) ? 0 : 1);
@@ -125,7 +139,7 @@ const finish = (result: PlanResult, options: Options): never => {
 const adoptFile = async (file: string | undefined, other: string | undefined, options: Options) => {
   if (file === undefined) {
     throw new OperatorError(
-      'name a file with a plan, or say what to change (--cycle, --offset, --split), or --automatic',
+      'specify a plan file, a change (--cycle, --offset or --split), or --automatic',
     );
   }
   const { plan, hours, list, district } = readPlanFile(file, other, options);
@@ -137,7 +151,7 @@ const adoptFile = async (file: string | undefined, other: string | undefined, op
   if (hours) {
     const { from, to } = hours;
     process.stderr.write(
-      `greenwave: ${plan.id} is now in force at all hours, not from ${from} to ${to} only\n`,
+      `greenwave: ${plan.id} is now active at all times, not only from ${from} to ${to}\n`,
     );
   }
   finish(result, options);

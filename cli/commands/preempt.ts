@@ -1,7 +1,7 @@
 /**
  * `greenwave preempt`: gives green to an emergency vehicle, at one intersection or along a route.
- * The district agrees on the call through its log, or `--local` sets the cabinet's own input, which
- * needs no agreement.
+ * The call is committed to the district's replicated log. With `--local`, the command instead sets
+ * the cabinet's preemption input, which does not require consensus.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -36,50 +36,74 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
     '[options] <intersection> <group> [district]\n       greenwave preempt [options] --route <stops> [district]',
   )
   .argument(
-    '[words...]',
-    'intersection and signal group (not with --route), then the district file',
+    '[args...]',
+    'intersection and signal group (omit with --route), and optionally the district file',
   )
-  .option('--for <seconds>', 'the longest time, if nobody clears the call', shortDuration, FOR_S)
-  .option('--route <stops>', 'INTERSECTION:GROUP,INTERSECTION:GROUP,… in the order of travel')
-  .option('--clear', 'end the call')
-  .option('--local', 'use the input of the cabinet on this host; this works without a district')
+  .option(
+    '--for <seconds>',
+    'maximum duration of the call if it is not cleared',
+    shortDuration,
+    FOR_S,
+  )
+  .option(
+    '--route <stops>',
+    'preempt a route: INTERSECTION:GROUP,INTERSECTION:GROUP,… in the order of travel',
+  )
+  .option('--clear', 'clear the call')
+  .option(
+    '--local',
+    'use the input of the cabinet on this host, which needs no connection to the district',
+  )
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'The lamps change safely: every green keeps its minimum, amber and clearance. Then a stage with GROUP is green until the call is cleared or its time is over. A second call for the same place replaces the first. The command ends when the lamps are green; the call stays.',
-      'With `--route` each intersection is called as early as its change may need before the vehicle arrives, by the lengths and speeds of the links in the district file. Where no link is known it is called at once.',
-      'With `--local` nobody has to agree. The input of a cabinet goes before every call of the district, and works when its node is cut off.',
-      'Where several nodes serve an intersection, the command shows when each knew of the call, gave way and was green. If a node that holds a conflicting green does not answer, its right of way has to run out, which takes up to half a minute. There `--local` is best effort: the node has to propose the call to the district, which needs a leader and a majority. Such a call goes before those that no cabinet made.',
+      'The lamps change safely: every green completes its minimum time, amber and red ' +
+        'clearance. A stage that contains GROUP then stays green until the call is cleared or ' +
+        'expires. A second call for the same intersection and group replaces the first. The ' +
+        'command exits when the lamps are green, and the call stays active.',
+      'With `--route`, each intersection is preempted early enough to turn green before ' +
+        'the vehicle arrives, based on the link lengths and speeds in the district file. An ' +
+        'intersection without a known link is preempted immediately.',
+      '`--local` does not require consensus. A cabinet input takes precedence over all ' +
+        'calls from the district, and works even if the node is disconnected.',
+      'For a shared intersection, the command shows when each node received the call, ' +
+        'gave way and turned green. If a node that holds a conflicting green does not ' +
+        'respond, its right of way must first expire, which takes up to 30 seconds. At a ' +
+        'shared intersection, `--local` is best effort: the node must propose the call to ' +
+        'the district, which requires a leader and a quorum. Such a call takes precedence ' +
+        'over calls that did not come from a cabinet.',
     ],
     examples: [
       {
-        does: 'Green for a fire engine that comes from the west at a3',
+        does: 'Preempt a3 for a fire engine approaching from the west',
         run: 'greenwave preempt a3 W-sr',
-        prints: `a3 W-sr: agreed as entry 45 after 12 ms, green after 4.7 s`,
+        prints: `a3 W-sr: committed as entry 45 after 12 ms, green after 4.7 s`,
       },
       {
-        does: 'End the call',
+        does: 'Clear the call',
         run: 'greenwave preempt a3 W-sr --clear',
         prints: `a3 W-sr: cleared as entry 46 after 12 ms`,
       },
       {
-        does: 'Green along a route',
+        does: 'Preempt a route',
         run: 'greenwave preempt --route a1:W-s,a2:W-sr,a3:W-sr',
-        prints: `a1 W-s: agreed as entry 47 after 12 ms, green after 4.7 s
-a2 W-sr: agreed as entry 48 after 13 ms, …
-a3 W-sr: agreed as entry 49 after 13 ms, to begin after 19.2 s, green after 26.3 s`,
+        prints: `a1 W-s: committed as entry 47 after 12 ms, green after 4.7 s
+a2 W-sr: committed as entry 48 after 13 ms, …
+a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.3 s`,
       },
     ],
     exits: {
-      0: 'the lamps are green, or the call is cleared',
-      1: 'no green came in time',
+      0: 'the lamps turned green, or the call was cleared',
+      1: 'the lamps did not turn green in time',
       2: NOT_DONE,
     },
   })
   .action(async (words: string[], options: Options) => {
     const { route, file } = readWords(words, options);
     if (options.local && options.nats !== undefined) {
-      throw new OperatorError('--local uses the cabinet on this host: leave out --nats');
+      throw new OperatorError(
+        '--local uses the cabinet on this host and cannot be combined with --nats',
+      );
     }
     const district = readDistrict(file);
     if (options.local) process.exitCode = await runLocal(district, route, options);
@@ -96,19 +120,24 @@ const readWords = (words: readonly string[], { route }: Options) => {
     if (words.length > 1) {
       const needless = words.slice(0, 2).join(' ');
       throw new OperatorError(
-        `--route already names intersections and groups: leave out "${needless}"`,
+        `--route already specifies the intersections and groups; remove "${needless}"`,
       );
     }
     return { route: readRoute(route), file: words[0] ?? shippedDistrict };
   }
   const [intersection, group, file = shippedDistrict, ...more] = words;
   if (intersection === undefined || group === undefined || more.length > 0) {
-    throw new OperatorError('name an intersection and a group, and the district file if need be');
+    throw new OperatorError(
+      'specify an intersection and a signal group, optionally followed by the district file',
+    );
   }
   return { route: [{ intersection, group }], file };
 };
 
-/** Uses the cabinets on this host, prints the result and returns the exit code. */
+/**
+ * Sets or clears the preemption inputs of the cabinets on this host. Prints the result and returns
+ * the exit code.
+ */
 const runLocal = async (
   district: District,
   route: readonly Stop[],
@@ -122,7 +151,10 @@ const runLocal = async (
   return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
 };
 
-/** Uses the district's log, prints the result and returns the exit code. */
+/**
+ * Places or clears the calls through the district's replicated log. Prints the result and returns
+ * the exit code.
+ */
 const runInDistrict = async (
   observer: DistrictClient,
   route: readonly Stop[],

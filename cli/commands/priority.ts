@@ -1,6 +1,6 @@
 /**
- * `greenwave priority`: gives a transit vehicle an earlier or longer green, once, within the bounds
- * of the plan. The other groups get their time back within the next cycle.
+ * `greenwave priority`: gives a transit vehicle a single early or extended green, within the limits
+ * of the plan. The other signal groups are compensated for the lost time in the next cycle.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -23,24 +23,33 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
 }
 
 export const priorityCommand: DocumentedCommand = new DocumentedCommand('priority')
-  .argument('<intersection>', 'intersection')
-  .argument('<group>', 'signal group of the vehicle')
+  .argument('<intersection>', 'intersection id')
+  .argument('<group>', 'signal group that serves the vehicle')
   .addArgument(districtArgument())
-  .option('--for <seconds>', 'how long the vehicle may be on its way', shortDuration, FOR_S)
+  .option('--for <seconds>', 'maximum time until the vehicle arrives', shortDuration, FOR_S)
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'A green for GROUP lasts up to 10 s longer if it would end too early. Conflicting greens end sooner, but keep half of what they have beyond their minimum. No stage is left out and the offset of the plan is kept: the others have their time back within a cycle or two.',
-      'The call has no effect where somebody is preempting. Where several nodes serve the intersection, it counts from the end of what is granted already, about twenty seconds ahead.',
+      'A green for GROUP is extended by up to 10 s if it would end too early. ' +
+        'Conflicting greens are shortened, but keep at least half of their time above ' +
+        'the minimum. No stage is skipped and the plan’s offset is preserved: the ' +
+        'other groups regain their time within one or two cycles.',
+      'The request has no effect during preemption. At a shared ' +
+        'intersection, it applies only after the rights of way that are ' +
+        'already granted, which extend about 20 seconds ahead.',
     ],
     examples: [
       {
-        does: 'Favour a bus that comes from the west at a5',
+        does: 'Give priority to a bus approaching a5 from the west',
         run: 'greenwave priority a5 W-sr',
-        prints: `a5 W-sr: agreed as entry 54 after 12 ms, green from 14.8 s on, or longer`,
+        prints: `a5 W-sr: committed as entry 54 after 12 ms, green started or extended after 14.8 s`,
       },
     ],
-    exits: { 0: 'the green came', 1: 'no green came while the call stood', 2: NOT_DONE },
+    exits: {
+      0: 'the signal group got its green',
+      1: 'the request expired without a green',
+      2: NOT_DONE,
+    },
   })
   .action(async (intersection: string, group: string, file: string, options: Options) => {
     const call = { id: `transit-${newStoreId()}`, intersection, group, forS: options.for };
@@ -51,8 +60,8 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
     const what =
       greenMs === null
         ? `no green within ${options.for} s`
-        : `green from ${duration(greenMs)} on, or longer`;
-    const text = `${intersection} ${group}: agreed as entry ${index} after ${duration(commitMs)}, ${what}`;
+        : `green started or extended after ${duration(greenMs)}`;
+    const text = `${intersection} ${group}: committed as entry ${index} after ${duration(commitMs)}, ${what}`;
     printResult({ ...call, ...result }, options, () => text);
     process.exit(greenMs === null ? 1 : 0);
   });

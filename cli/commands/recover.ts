@@ -1,7 +1,7 @@
 /**
- * `greenwave recover`: makes one remaining node the only voter of a new cluster, offline, after a
- * majority of the district's voters is lost for good. The other nodes join that cluster when they
- * meet it.
+ * `greenwave recover`: offline recovery after a majority of the voters is permanently lost. Makes
+ * one surviving node the only voter of a new cluster. The other nodes join that cluster when they
+ * discover it.
  */
 
 import { intersectionOf } from '../../protocol/district/queries.ts';
@@ -26,30 +26,39 @@ interface Options {
 
 export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover')
   .argument('<district>', 'district file')
-  .argument('<node>', 'the node whose store it is; it must not be running')
-  .requiredOption('--data <dir>', 'folder of the store')
-  .option('--yes', 'do it; without this, only show what the store holds')
+  .argument('<node>', 'node that owns the store; it must be stopped')
+  .requiredOption('--data <dir>', 'data directory of the node')
+  .option('--yes', 'perform the recovery; without this option, only show the contents of the store')
   .option(
     '--by-file',
-    'start with the timing of the district file, not with what `greenwave contract` put in force',
+    'use the timing from the district file instead of the timing set with `greenwave contract`',
   )
   .addOption(keyFileOption())
-  .option('--insecure', 'do without the key of the operators, if it is lost')
-  .option('--json', 'print one JSON object')
+  .option('--insecure', 'recover without the operator key, if it is lost')
+  .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'First run it without `--yes` on every node that is left, and choose the node whose log ends latest: in the highest term, and there at the highest entry. Run it with `--yes` on that one only, then start all nodes as usual. The others empty their stores and join; their lamps go on as after any restart. What the log holds beyond its snapshot is kept, though it may never have been committed. What was committed and is not in this store is lost.',
-      'Never do this while most voters are only unreachable. They would continue on their own, then give up all they agreed on when they meet the recovered cluster.',
-      'If the node ran with `--key-file`, `--yes` takes the key of the operators: name it with `--key-file`.',
-      '`--by-file` is for changes that no running district can make: stop all nodes, change all files, recover one store this way, and start all.',
+      'First run the command without `--yes` on every surviving node, and choose the node ' +
+        'with the most recent log: the highest term, then the highest index. Run the command ' +
+        'with `--yes` on that node only, then start all nodes as usual. The other nodes ' +
+        'discard their stores and join the new cluster; their lamps behave as after any ' +
+        'restart. Log entries after the snapshot are kept, even though they may never have ' +
+        'been committed. Committed entries that are missing from this store are lost.',
+      'Never run a recovery while a majority of the voters is merely unreachable. Those ' +
+        'voters would keep running as a separate cluster, and then discard everything ' +
+        'they had committed when they discover the recovered cluster.',
+      'If the node ran with `--key-file`, `--yes` requires the operator key. Pass it with `--key-file`.',
+      'Use `--by-file` for changes that cannot be applied to a running ' +
+        'district: stop all nodes, update all district files, recover one ' +
+        'store with this option, and start all nodes.',
     ],
     examples: [
       {
-        does: 'Show what the store of a stopped node holds',
+        does: 'Show the contents of a stopped node’s store',
         run: 'greenwave recover districts/arterial.json n1 --data store/n1',
       },
     ],
-    exits: { 0: 'shown, or done' },
+    exits: { 0: 'the store was shown or recovered' },
   })
   .action(async (file: string, node: string, options: Options) => {
     const district = readDistrict(file);

@@ -1,6 +1,6 @@
 /**
- * `greenwave rsmp-supervisor`: a small control room for RSMP. Sites connect to it; it shows what they
- * say, asks them, and gives them commands.
+ * `greenwave rsmp-supervisor`: a minimal RSMP supervisor. Accepts connections from sites, prints
+ * their messages, and sends them status requests and commands.
  */
 
 import { createInterface } from 'node:readline';
@@ -30,24 +30,29 @@ const collected = (text: string, before: readonly string[] = []) => [...before, 
 export const rsmpSupervisorCommand: DocumentedCommand = new DocumentedCommand('rsmp-supervisor')
   .option('--port <number>', 'port to listen on', wholeNumber(1, 65_535), PORT)
   .addOption(interfaceOption())
-  .option('--do <words>', 'say this to each site that connects; may be repeated', collected)
-  .option('--for <seconds>', 'end after this time', seconds)
-  .option('--cert <file>', 'use TLS, with this certificate')
-  .option('--cert-key <file>', 'private key of that certificate')
-  .option('--json', 'print the messages of the sites as JSON lines')
+  .option('--do <request>', 'send this request to each site that connects (repeatable)', collected)
+  .option('--for <seconds>', 'exit after this time', seconds)
+  .option('--cert <file>', 'enable TLS with this certificate')
+  .option('--cert-key <file>', 'private key of the TLS certificate')
+  .option('--json', 'print the messages from the sites as JSON lines')
   .document({
     notes: [
-      'It is for tests, and to look at a district without a control room: it takes every site that connects. Type, or give with `--do`: `status S0001` asks, `watch S0001` asks to be told of changes, `command M0002 status=True securityCode=… timeplan=1` orders. All connected sites get it. A last word in brackets names a component: `status S0025 [arterial+a1=001SG001]`.',
+      'This supervisor accepts every site that connects. Use it for testing, or to ' +
+        'inspect a district that has no supervisor. Enter requests on standard input or ' +
+        'pass them with `--do`: `status S0001` requests a status, `watch S0001` subscribes ' +
+        'to it, and `command M0002 status=True securityCode=… timeplan=1` sends a command. ' +
+        'Requests go to all connected sites. A final argument in brackets selects a ' +
+        'component: `status S0025 [arterial+a1=001SG001]`.',
     ],
     examples: [
       {
-        does: 'Show the signals of all sites that connect',
+        does: 'Show the signal states of all sites that connect',
         run: 'greenwave rsmp-supervisor --do "watch S0001"',
-        prints: 'listens on 127.0.0.1:13111',
+        prints: 'listening on 127.0.0.1:13111',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal, or its time is over' },
+    exits: { 0: 'stopped by a signal, or the --for time expired' },
   })
   .action(async (options: Options) => {
     const { interface: host, port, json, do: initialLines = [] } = options;
@@ -63,7 +68,7 @@ export const rsmpSupervisorCommand: DocumentedCommand = new DocumentedCommand('r
         print(json ? JSON.stringify(message) : siteMessageText(site, message)),
       onNotice: (site, text) => print(json ? JSON.stringify({ site, text }) : text),
     });
-    if (!json) print(`listens on ${host}:${port}`);
+    if (!json) print(`listening on ${host}:${port}`);
     createInterface({ input: process.stdin }).on('line', (line) => server.execute(line, print));
     await new Promise<void>((resolve) => {
       void stopped.then(resolve);

@@ -1,6 +1,7 @@
 /**
- * `greenwave rsmp`: connects a running district to a control room that speaks RSMP. It observes the
- * district as `greenwave watch` does, and orders as an operator does, so that no node knows of it.
+ * `greenwave rsmp`: connects a running district to an RSMP supervisor. The gateway observes the
+ * district like `greenwave watch` and issues commands like an operator, so the nodes need no RSMP
+ * support.
  */
 
 import { Option } from 'commander';
@@ -39,54 +40,58 @@ interface Options extends KeyOptions, SiteOptions {
 export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .addArgument(districtArgument())
   .addOption(
-    new Option('--supervisor <host:port>', 'where the control room listens')
+    new Option('--supervisor <host:port>', 'address of the RSMP supervisor')
       .argParser(supervisorAddress)
       .makeOptionMandatory(),
   )
-  .option('--intersection <list>', 'only these intersections, such as a1,a2', listOf(), [])
+  .option('--intersection <list>', 'connect only these intersections, such as a1,a2', listOf(), [])
   .option(
     '--site-id <pattern>',
-    'beginning of the ids; {district}, {intersection} and {number} are filled in',
+    'prefix of the RSMP ids; {district}, {intersection} and {number} are substituted',
     SITE_PATTERN,
   )
-  .option('--sxl <version>', 'version of the traffic light exchange list', '1.2.1')
-  .option('--core <version>', 'newest version of the core protocol to offer (default: all)')
+  .option(
+    '--sxl <version>',
+    'version of the signal exchange list (SXL) for traffic lights',
+    '1.2.1',
+  )
+  .option('--core <version>', 'highest RSMP core version to offer (default: all versions)')
   .option(
     '--allow <list>',
-    'commands that the control room may give, such as M0001,M0002, or all (default: none)',
+    'commands that the supervisor may send, such as M0001,M0002, or all (default: none)',
     listOf([...Object.keys(commands), 'all']),
     [],
   )
-  .option('--codes <file>', 'file of the two security codes, which only its owner can read')
+  .option('--codes <file>', 'file with the two security codes; must be readable only by its owner')
   .option(
     '--forced-for <minutes>',
-    'how long inputs and detectors stay forced',
+    'time after which forced inputs and detectors are released',
     wholeNumber(1, 1440),
     60,
   )
   .option(
     '--keep <list>',
-    'statuses that are kept for the control room while the connection is broken',
+    'statuses to buffer for the supervisor while the connection is down',
     listOf([...Object.keys(statuses), 'all']),
     [],
   )
   .option(
     '--state <dir>',
-    'folder for alarms and missed messages, which then outlast a restart of the gateway',
+    'directory in which alarms and buffered messages persist across gateway restarts',
   )
-  .option('--ca <file>', 'use TLS, and trust the certificates in this file')
-  .option('--cert <file>', 'certificate of this gateway, for TLS')
-  .option('--cert-key <file>', 'private key of that certificate')
-  .option('--watchdog <seconds>', 'how often a watchdog is sent', wholeNumber(1, 3600), 60)
+  .option('--ca <file>', 'enable TLS and trust the CA certificates in this file')
+  .option('--cert <file>', 'TLS client certificate of this gateway')
+  .option('--cert-key <file>', 'private key of the TLS client certificate')
+  .option('--watchdog <seconds>', 'interval between watchdog messages', wholeNumber(1, 3600), 60)
   .option(
     '--acknowledge <seconds>',
-    'how long the control room may take to acknowledge a message',
+    'timeout for the supervisor to acknowledge a message',
     wholeNumber(1, 600),
     30,
   )
   .option(
     '--reconnect <seconds>',
-    'the longest pause between two attempts to connect',
+    'maximum delay between connection attempts',
     wholeNumber(1, 3600),
     30,
   )
@@ -94,32 +99,36 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .addOption(keyFileOption())
   .option(
     '--insecure',
-    'accept commands without TLS; without --key-file, use no keys in the district either',
+    'accept commands without TLS; without --key-file, also disable authentication in the district',
   )
-  .option('--json', 'print one JSON object a line')
+  .option('--json', 'print JSON lines')
   .document({
     notes: [
-      'Each intersection is a site with a connection of its own. Run the gateway on the host of the lamp drivers, as their user: what lamps and detectors on other hosts do is not known to it. When the gateway or the control room is gone, signals go on.',
-      'Without TLS the control room may only read. RSMP has no better proof of who commands than codes inside messages, so give only what is needed with `--allow`, and make the gateway a key with limits (`greenwave key limit`). docs/rsmp.md has every status, command and alarm.',
+      'Each intersection is an RSMP site with its own connection. Run the ' +
+        'gateway on the same host and as the same user as the lamp drivers, ' +
+        'because it cannot read lamps and detectors on other hosts. The signals ' +
+        'keep running if the gateway or the supervisor fails.',
+      'Without TLS, the supervisor has read-only access. RSMP authenticates commands only ' +
+        'by security codes inside the messages, so use `--allow` to permit only the ' +
+        'commands that you need, and give the gateway a restricted key (`greenwave key ' +
+        'limit`). See docs/rsmp.md for all statuses, commands and alarms.',
     ],
     examples: [
       {
-        does: 'Show the district on this machine to a control room',
+        does: 'Connect the district on this machine to a supervisor',
         run: 'greenwave rsmp --supervisor 127.0.0.1:13111',
         prints: 'a1 …',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
     const chosen = chosenIntersections(file, district, options.intersection);
     const { keyFile, insecure, interface: address, json } = options;
     const settings = resolveSiteSettings(district, options, () =>
-      complain(
-        insecure ? pc.yellow(OPEN) : `greenwave: ${ONLY_READS}: use --ca, or say --insecure`,
-      ),
+      complain(insecure ? pc.yellow(OPEN) : `greenwave: ${ONLY_READS}: use --ca or --insecure`),
     );
     const print = livePrinter();
     const tell = (intersection: string, event: SiteEvent) =>
@@ -139,7 +148,7 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   });
 
 const OPEN =
-  'WARNING: commands are accepted without TLS (--insecure): anybody on the way can give them';
+  'WARNING: accepting commands without TLS (--insecure); anyone on the network path can send them';
 
 const jsonOf = (intersection: string, event: SiteEvent): string =>
   JSON.stringify({ t: Date.now(), intersection, ...event });

@@ -10,13 +10,13 @@ import { makeFolder } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 
 export const schemaCommand: DocumentedCommand = new DocumentedCommand('schema')
-  .option('-o, --output <dir>', 'folder to write to', 'protocol/schema')
-  .option('--check', 'write nothing; fail if a file there is out of date')
+  .option('-o, --output <dir>', 'output directory', 'protocol/schema')
+  .option('--check', 'do not write files; fail if a schema file is out of date')
   .document({
-    examples: [{ does: 'Write them to a folder', run: 'greenwave schema -o schema' }],
+    examples: [{ does: 'Write the schemas to a directory', run: 'greenwave schema -o schema' }],
     exits: {
-      0: 'written, or up to date',
-      2: 'the folder cannot be written, or with --check a file is out of date',
+      0: 'the schemas were written or are up to date',
+      2: 'the directory is not writable, or --check found an outdated file',
     },
   })
   .action(({ output, check }: { output: string; check?: true }) => {

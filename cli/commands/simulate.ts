@@ -1,7 +1,7 @@
 /**
- * `greenwave simulate`: simulates a city in virtual time, with faults drawn from a seed, or many
- * seeds in as many processes as there are cores. After a failure it prints the command that replays
- * it.
+ * `greenwave simulate`: simulates a district in virtual time, with random faults generated from a
+ * seed. A range of seeds runs in parallel, with one process per core. After a failure, prints the
+ * command that replays the run.
  */
 
 import { Option } from 'commander';
@@ -37,59 +37,69 @@ import { cityTotalsText, hoursText, totalsText } from '../output/simulation-text
 const NODES_MAX = 1000;
 const DISTRICTS_MAX = 1000;
 const HOURS_MAX = 24 * 365;
-/** Seeds that one process runs, because starting a process costs as much as a short run. */
+/**
+ * Maximum number of seeds per child process. Seeds are batched because starting a process costs as
+ * much as a short run.
+ */
 const SEEDS_A_PROCESS = 4;
 /**
- * A city creates much short-lived garbage: these flags give it more room, and no threads to collect
- * it. Node.js reads them only at its start, so the command starts itself once more with them.
- * Rejected: `NODE_OPTIONS`, which users would have to know of.
+ * V8 flags for simulations, which allocate many short-lived objects: a larger young generation and
+ * single-threaded garbage collection. Node.js reads these flags only at startup, so the command
+ * re-executes itself with them. `NODE_OPTIONS` is not used, because users would have to set it.
  */
 export const CITY_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
 
 export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulate')
   .option(
     '--seed <number>',
-    'everything is drawn from it',
+    'random seed, which determines the whole run',
     wholeNumber(0, Number.MAX_SAFE_INTEGER),
     1,
   )
-  .option('--seeds <range>', 'run many seeds, such as 1..200', seedRange)
+  .option('--seeds <range>', 'run a range of seeds, such as 1..200', seedRange)
   .option('--nodes <count>', 'number of nodes', wholeNumber(1, NODES_MAX), 9)
   .addOption(
-    new Option('--district <file>', 'a district of your own (default: a made-up town)').conflicts([
-      'nodes',
-      'shared',
-      'sharers',
-    ]),
+    new Option(
+      '--district <file>',
+      'district file to simulate (default: a generated district)',
+    ).conflicts(['nodes', 'shared', 'sharers']),
   )
   .option(
     '--minutes <count>',
-    'virtual minutes with faults (default: 10)',
+    'duration of fault injection, in virtual minutes (default: 10)',
     positive(HOURS_MAX * 60),
   )
-  .option('--hours <count>', 'the same in hours', positive(HOURS_MAX))
+  .option('--hours <count>', 'duration of fault injection, in virtual hours', positive(HOURS_MAX))
   .addOption(
-    new Option('--faults <level>', 'how many faults').choices(faultLevels).default('heavy'),
+    new Option('--faults <level>', 'fault intensity').choices(faultLevels).default('heavy'),
   )
-  .option('--shared', 'two to four nodes share each intersection')
-  .option('--sharers <count>', 'so many nodes (2, 3 or 4) share each intersection', sharerCount)
-  .option('--apart', 'no `expect` in the district, and a network that is split at the start')
-  .option('--orders', 'let people order yellow flash, dark lamps and stages meanwhile')
+  .option('--shared', 'share each intersection between two to four nodes')
+  .option(
+    '--sharers <count>',
+    'number of nodes (2, 3 or 4) that share each intersection',
+    sharerCount,
+  )
+  .option('--apart', 'start with a partitioned network and without `expect` in the district')
+  .option('--orders', 'also issue operator overrides: yellow flash, dark mode and manual control')
   .addOption(
     new Option(
       '--city <districts>',
-      'so many districts tell a city how they are, over servers that fail',
+      'simulate this many districts that report to a control centre over unreliable servers',
     )
       .argParser(wholeNumber(1, DISTRICTS_MAX))
       .conflicts(['seeds', 'district', 'shared', 'sharers', 'apart', 'orders', 'only', 'shrink']),
   )
-  .option('--only <places>', 'only these faults of the schedule, such as 3,17,21', positionList)
+  .option(
+    '--only <indices>',
+    'inject only these faults from the schedule, such as 3,17,21',
+    positionList,
+  )
   .addOption(jobsOption())
   .addOption(referenceOption())
-  .option('--shrink', 'after a failure, look for a shorter schedule that fails too')
-  .option('--json', 'print the journal (of one seed) and the summary as JSON lines')
+  .option('--shrink', 'after a failure, search for a smaller fault schedule that also fails')
+  .option('--json', 'print the journal (for a single seed) and the summary as JSON lines')
   .document({
-    notes: ['If a rule is broken, the command that replays the run is printed.'],
+    notes: ['If an invariant is violated, the output includes the command that replays the run.'],
     examples: [
       {
         does: 'Run six nodes for five virtual minutes',
@@ -98,17 +108,20 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
 0.09 h of virtual time in 4.1 s (80.3 × real time)
 10 leader changes, 10 crashes, 0 lost disks
 …
-no violation; settled 0.1 s after the last fault or sooner`,
+no violations; converged within 0.1 s of the last fault`,
       },
     ],
-    exits: { 0: 'no rule was broken', 1: 'a rule was broken, or a process failed' },
+    exits: {
+      0: 'no invariant was violated',
+      1: 'an invariant was violated, or a worker process failed',
+    },
   })
   .action(async (options: SimulateArguments) => {
     if (options.minutes !== undefined && options.hours !== undefined) {
-      throw new OperatorError('give --minutes or --hours, not both');
+      throw new OperatorError('--minutes and --hours cannot be used together');
     }
     if (options.seeds && (options.only || options.shrink)) {
-      throw new OperatorError('--only and --shrink are for one --seed');
+      throw new OperatorError('--only and --shrink require a single --seed');
     }
     const isHere = !options.seeds || options.jobs === 1;
     const code = isHere ? await rerunWith(CITY_FLAGS) : undefined;
@@ -143,7 +156,7 @@ const printViolations = ({ seed, violations }: Outcome, options: SimulateArgumen
     log(`${pc.red('violated')} ${pc.bold(invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`);
     log(`  ${message}`);
   }
-  if (violations.length > 0) log(`  again: ${replayCommand(seed, options)}`);
+  if (violations.length > 0) log(`  replay: ${replayCommand(seed, options)}`);
 };
 
 const runOne = async (seed: number, options: SimulateArguments): Promise<boolean> => {
@@ -168,12 +181,12 @@ const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments):
   const only = await shrinkSchedule(failedRun, failed, (count) =>
     report(() => `shrinking: trying ${count} faults`),
   );
-  log(`${only.length} faults are enough:`);
+  log(`${only.length} faults reproduce the failure:`);
   for (const fault of faultsOf({ ...failedRun, only })) log(`  ${JSON.stringify(fault)}`);
-  log(`  again: ${replayCommand(failed.seed, options, only)}`);
+  log(`  replay: ${replayCommand(failed.seed, options, only)}`);
 };
 
-/** Runs seeds in several processes, or in this one if only one is allowed. */
+/** Runs the seeds in child processes, or in this process if `--jobs` is 1. */
 const runMany = async (seeds: readonly number[], options: SimulateArguments): Promise<boolean> => {
   const startedMs = performance.now();
   const outcomes: Outcome[] = [];
@@ -195,7 +208,7 @@ const runMany = async (seeds: readonly number[], options: SimulateArguments): Pr
   const last = { ...total, seeds: `${seeds[0]}..${seeds.at(-1)}` };
   print(options.json ? JSON.stringify(last) : totalsText(total));
   const untold = seeds.length - outcomes.length;
-  if (untold > 0) log(pc.red(`${untold} seeds came to no end: a process of theirs failed`));
+  if (untold > 0) log(pc.red(`${untold} seeds did not finish because a worker process failed`));
   return untold === 0 && total.violations.length === 0;
 };
 
@@ -211,7 +224,7 @@ const inProcesses = (
   );
   const onLine = (line: unknown) => {
     const outcome = line as Outcome;
-    // The last line of a child process summarises only its own seeds.
+    // Skip the summary line of a child process, which covers only its own seeds.
     if (typeof outcome.seed === 'number') onOutcome(outcome);
   };
   return runWorkers(commands, { jobs: options.jobs, flags: CITY_FLAGS, onLine });

@@ -1,6 +1,6 @@
 /**
- * `greenwave split CITY.json -o FOLDER`: cuts a city into districts that each fit a network segment.
- * Nothing is written unless all districts are sound.
+ * `greenwave split CITY.json -o FOLDER`: splits a city into districts that each fit in one network
+ * segment. Nothing is written unless all districts are valid.
  */
 import { Option } from 'commander';
 import { writeDistrictFiles } from '../../integrations/nats/split/district-files.ts';
@@ -21,32 +21,37 @@ interface Options {
 const MOST = 100;
 
 export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
-  .argument('<city>', 'file of the city, as greenwave import writes it')
-  .requiredOption('-o, --output <folder>', 'where to write the districts, a file for each')
+  .argument('<city>', 'city file, as written by greenwave import')
+  .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
   .addOption(
-    new Option('--most <count>', 'intersections that a district may have')
+    new Option('--most <count>', 'maximum number of intersections per district')
       .argParser(wholeNumber(1, INTERSECTIONS_MAX))
       .default(MOST),
   )
-  .option('--json', 'print the summary as one line of JSON')
+  .option('--json', 'print the summary as JSON')
   .document({
     notes: [
-      'Districts are cut apart along streets that carry little traffic for their length, by lanes and green times. Signals that run by one cycle stay together where possible, and an intersection is never cut, however many nodes share it. The same file always gives the same districts.',
-      'Each district has a name and a multicast address of its own, its part of the plans, and in `borders` the streets that lead to others. Its intersections keep the numbers that they have in the city.',
+      'Borders are placed on streets that carry little traffic relative to ' +
+        'their length, as estimated from lanes and green times. Signals with a ' +
+        'common cycle stay in one district where possible, and a shared ' +
+        'intersection is never split. The result is deterministic.',
+      'Each district gets its own name and multicast address, its part of the ' +
+        'plans, and a `borders` list of the streets that lead to other ' +
+        'districts. Intersections keep their city-wide numbers.',
     ],
     examples: [
       {
-        does: 'Cut the simulated town into districts of at most four intersections',
+        does: 'Split the example district into districts of at most four intersections',
         run: 'greenwave split districts/arterial.json --most 4 -o town',
         prints: `…
 arterial: 2 districts of 3 intersections, written to town`,
       },
     ],
-    exits: { 0: 'the districts are written' },
+    exits: { 0: 'the district files were written' },
   })
   .action((file: string, options: Options) => runSplit(file, options));
 
-/** Runs the command. When it throws `OperatorError`, no district is written. */
+/** Runs `greenwave split`. No district file has been written if it throws an `OperatorError`. */
 export const runSplit = (
   file: string,
   { output, most = MOST, json }: Options,
@@ -55,7 +60,7 @@ export const runSplit = (
   const city = readCity(file);
   const { length: count } = city.intersections;
   const isLong = count > INTERSECTIONS_MAX;
-  if (isLong) outlet.told(`${file} has ${count} intersections; looking for borders …\n`);
+  if (isLong) outlet.told(`${file} has ${count} intersections; computing borders …\n`);
   const split = splitCity(city, most);
   writeDistrictFiles(split.districts, {
     cityFile: file,

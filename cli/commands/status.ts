@@ -1,6 +1,7 @@
 /**
- * `greenwave status`: listens for a while and prints what the nodes on the network report. It does
- * not take part: it makes no promises, does not vote and is in no node's view.
+ * `greenwave status`: listens on the network for a fixed time and prints the status that the nodes
+ * report. The command is passive: it makes no promises, does not vote and is not in any node's
+ * membership view.
  */
 
 import pc from 'picocolors';
@@ -25,8 +26,8 @@ import { printResult } from '../output/result.ts';
 import { statusLines } from '../output/status-text.ts';
 
 /**
- * Heartbeats come three times a second and announcements every five seconds, so this is long enough
- * to receive both.
+ * Default listening time. Nodes send three heartbeats per second and an announcement every five
+ * seconds, so this is long enough to receive both.
  */
 const LISTEN_S = 5.5;
 
@@ -42,17 +43,25 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
   .addOption(keyFileOption())
   .addOption(insecureOption())
   .addOptions(natsOptions(false))
-  .option('--for <seconds>', 'how long to listen, without --nats', seconds, LISTEN_S)
-  .option('--json', 'print one JSON object')
+  .option(
+    '--for <seconds>',
+    'time to listen on the network; ignored with --nats',
+    seconds,
+    LISTEN_S,
+  )
+  .option('--json', 'print the status as JSON')
   .document({
     notes: [
-      'φ is how much the silence of a node speaks for its failure; from 8 on the others suspect it. The contract is the timing that all nodes of a district share. Below stand the times to green, what is wrong now, and what intersections do by order, if anything.',
+      'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
+        'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
+        'that all nodes of a district share. The table is followed by the times to green, ' +
+        'active alarms and active overrides, if there are any.',
     ],
     examples: [
       {
         does: 'Show the nodes on this machine',
         run: 'greenwave status',
-        prints: `Group … of arterial: 6 nodes, leader n2, term 1, commit 12
+        prints: `Cluster … of arterial: 6 nodes, leader n2, term 1, commit 12
 contract …
 ┌──────┬──────────────┬────────┬──────┬────────┬─────┬────────────────┐
 │ node │ intersection │ role   │ term │ commit │ φ   │ address        │
@@ -61,12 +70,12 @@ contract …
 …`,
       },
     ],
-    exits: { 0: 'at least one node answered', 1: 'nobody answered' },
+    exits: { 0: 'at least one node was found', 1: 'no node was found' },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
     const { known, warnings, rejections } = await survey(district, options);
-    // Without a file, districts of other names at the same address are shown too.
+    // If no district file was given, also show other districts that use the same multicast address.
     const status = computeStatus(known, file === shippedDistrict ? undefined : district);
     const isRejected = rejections.length > 0;
     const needsAdvice = options.nats === undefined && !isRejected && isIsolated(status);
@@ -79,11 +88,14 @@ contract …
       ].join('\n'),
     );
     if (status.nodes.length === 0) process.exitCode = 1;
-    // A stop signal must not wait for the rest of the listening time.
+    // Exit explicitly, so that a stop signal does not wait for the rest of the listening time.
     process.exit();
   });
 
-/** Asks the gateway with `--nats`, and otherwise listens on the network. */
+/**
+ * Collects the status of the nodes: from the gateway with `--nats`, otherwise by listening on the
+ * network.
+ */
 const survey = async (district: District, options: Options): Promise<Survey> => {
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });

@@ -1,6 +1,6 @@
 /**
- * `greenwave timetable`: shows when which plan begins, or gives the district another timetable than
- * the hours in its file.
+ * `greenwave timetable`: shows the time-of-day schedule of plans, or sets a timetable that
+ * overrides the hours in the district file.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -26,33 +26,39 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
   .argument('[district]', 'district file (default: districts/arterial.json)')
   .option(
     '--set <row>',
-    'begin a plan on these days at this time, such as "mon-fri 07:00 rush"; repeat it for each',
+    'start a plan on the given days and time, such as "mon-fri 07:00 rush" (repeatable)',
     (row: string, rows: readonly string[] = []) => [...rows, row],
   )
-  .option('--from-file', 'go back to the hours in the district file')
+  .option('--from-file', 'revert to the hours in the district file')
   .addOptions(operatorOptions())
   .document({
     notes: [
-      `Plans are those of the district file; \`${LEADER}\` leaves the choice to the leader. A plan stays until the next row, also over midnight. The rows replace all that were set before, and the hours of the file on ordinary days. On holidays and dates that the file names, its hours count.`,
-      'Times are in the time zone of the district. The plan changes within a minute after its time, and a plan that somebody gave by `greenwave plan` stays until `greenwave plan --automatic`.',
+      `Plan names refer to the district file; \`${LEADER}\` lets the leader select ` +
+        'the plan. A plan stays active until the next row starts, even past ' +
+        'midnight. The new rows replace all previous rows, and override the hours in ' +
+        'the district file on ordinary days. On holidays and special dates listed in ' +
+        'the file, the hours in the file still apply.',
+      'Times are in the district’s time zone. The plan changes within one minute of ' +
+        'the scheduled time. A plan applied with `greenwave plan` takes precedence ' +
+        'until it is released with `greenwave plan --automatic`.',
     ],
     examples: [
       {
-        does: 'Show when which plan begins',
+        does: 'Show the timetable',
         run: 'greenwave timetable',
-        prints: 'The hours in the district file count.…',
+        prints: 'The hours in the district file apply.…',
       },
       {
-        does: 'Leave the choice to the leader at all times, and go back to the file',
+        does: 'Let the leader select the plan at all times, then revert to the district file',
         run: `greenwave timetable --set "daily 00:00 ${LEADER}"\ngreenwave timetable --from-file`,
-        prints: 'agreed as entry 45 after 12 ms\nagreed as entry 46 after 12 ms',
+        prints: 'committed as entry 45 after 12 ms\ncommitted as entry 46 after 12 ms',
       },
     ],
-    exits: { 0: 'shown, or agreed', 2: NOT_DONE },
+    exits: { 0: 'the timetable was shown or committed', 2: NOT_DONE },
   })
   .action(async (file: string | undefined, options: Options) => {
     const { set, fromFile } = options;
-    if (set && fromFile) throw new OperatorError('--set and --from-file exclude each other');
+    if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
       const joining = { ...options, onlyWatches: true };
@@ -74,7 +80,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     printResult(
       { timetable: timetable ?? null, index, commitMs: ms },
       options,
-      () => `agreed as entry ${index} after ${duration(ms)}`,
+      () => `committed as entry ${index} after ${duration(ms)}`,
     );
     process.exit(0);
   });

@@ -1,7 +1,7 @@
 /**
- * `greenwave up`: runs a whole district on this machine, one process per node and one for the lamp
- * driver. It shows the district live, stops it cleanly, and reports at the end whether unsafe lamps
- * were shown.
+ * `greenwave up`: runs a whole district on this machine, with one process per node and one for the
+ * lamp driver. Shows the district live, shuts it down gracefully, and reports any lamp safety
+ * violations at the end.
  */
 
 import { Option } from 'commander';
@@ -40,9 +40,12 @@ interface Options extends UpOptions {
 }
 
 export const upCommand: DocumentedCommand = new DocumentedCommand('up')
-  .argument('[district]', 'district file (default: districts/arterial.json, or the scenario’s)')
+  .argument(
+    '[district]',
+    'district file (default: districts/arterial.json, or imported from the SUMO scenario)',
+  )
   .option('--for <seconds>', 'stop after this time and print a summary', seconds)
-  .option('--data <dir>', 'folder for the stores of the nodes (default: a temporary one)')
+  .option('--data <dir>', 'data directory for the nodes (default: a temporary directory)')
   .addOption(interfaceOption())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -50,24 +53,42 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(restartOptions()[0])
   .addOption(restartOptions()[1])
   .addOption(crashesOption())
-  .option('--demand <vehicles>', 'vehicles an hour (default: what the greens can serve)', perHour)
-  .option('--seed <number>', 'seed of the traffic', wholeNumber(0, Number.MAX_SAFE_INTEGER), 1)
-  .option('--no-traffic', 'leave the roads empty')
-  .option('--sumo <scenario>', 'run the traffic of a SUMO scenario (.sumocfg) in real time')
-  .addOption(
-    new Option('--sense <level>', 'with --sumo: what nodes know of the traffic').choices(SENSING),
+  .option(
+    '--demand <vehicles>',
+    'traffic demand in vehicles per hour (default: based on the capacity of the greens)',
+    perHour,
   )
-  .option('--gui', 'with --sumo: watch it in sumo-gui')
-  .option('--reach <folder>', 'with --sumo: where the scenario may read and write files')
+  .option(
+    '--seed <number>',
+    'random seed for the traffic',
+    wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    1,
+  )
+  .option('--no-traffic', 'do not simulate traffic')
+  .option('--sumo <scenario>', 'simulate the traffic of a SUMO scenario (.sumocfg) in real time')
+  .addOption(
+    new Option(
+      '--sense <level>',
+      'with --sumo: level of vehicle detection available to the nodes',
+    ).choices(SENSING),
+  )
+  .option('--gui', 'with --sumo: show the simulation in sumo-gui')
+  .option(
+    '--reach <folder>',
+    'with --sumo: directory in which the scenario may read and write files',
+  )
   .option(
     '--page-port <number>',
-    'port of the page (default: the first free one)',
+    'port of the web UI (default: the first free port)',
     wholeNumber(0, 65_535),
   )
-  .option('--no-page', 'serve no page (with --json there is one only if --page-port is given)')
+  .option(
+    '--no-page',
+    'do not serve the web UI (with --json, it is served only if --page-port is given)',
+  )
   .option(
     '--supervisor <host:port>',
-    'show the district to a control room that speaks RSMP (greenwave rsmp can do more)',
+    'connect the district read-only to an RSMP supervisor (see greenwave rsmp for more options)',
     supervisorAddress,
   )
   .addOption(inspectOption())
@@ -75,33 +96,35 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(contentsOption())
   .document({
     notes: [
-      'Each node is a process of its own, and one process drives all lamps. Ctrl-C stops them cleanly, which may take as long as a green and its amber. A second Ctrl-C stops them at once.',
+      'Each node runs in its own process, and one more process controls all ' +
+        'lamps. Ctrl-C shuts them down gracefully, which can take as long as a ' +
+        'green and its amber. A second Ctrl-C stops them immediately.',
     ],
     examples: [
       {
-        does: 'Run the six intersections that come with Greenwave',
+        does: 'Run the bundled district of six intersections',
         run: 'greenwave up',
         isEndless: true,
       },
       {
-        does: 'Run them for a minute, and keep the journal',
+        does: 'Run for one minute and save the journal',
         run: 'greenwave up --for 60 --json > journal.ndjson',
       },
       {
-        does: 'Run a scenario of your own',
+        does: 'Run your own SUMO scenario',
         run: 'greenwave up --sumo town.sumocfg',
         needs: 'SUMO',
         isEndless: true,
       },
     ],
     exits: {
-      0: 'all ran, and no lamp was unsafe',
-      1: 'lamps were unsafe, or none was lit',
+      0: 'the district ran without a safety violation',
+      1: 'a safety violation occurred, or no lamp was lit',
     },
   })
   .action(async (file: string | undefined, options: Options) => {
     const laid = await setUp(file, options);
-    // Checked here, because otherwise each node would fail by itself.
+    // Validate the keys and the interface here, because otherwise every node would fail separately.
     keyringOf(laid.district.name, options.interface, options);
     const absent = absence(options.interface);
     if (absent !== undefined) throw new OperatorError(absent);
@@ -109,14 +132,15 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     process.exitCode = await new Supervisor(laid, options).run();
   });
 
-/** The district and its traffic. A SUMO scenario has both. */
+/** Loads the district and prepares its traffic source. A SUMO scenario provides both. */
 const setUp = async (file: string | undefined, options: Options): Promise<DistrictSetup> => {
   if (options.sumo !== undefined) {
     const { setUpSumo } = await import('../up/sumo-traffic.ts');
     return setUpSumo(options.sumo, file, options);
   }
   const alone = (['sense', 'gui', 'reach'] as const).filter((name) => options[name] !== undefined);
-  if (alone.length > 0) throw new OperatorError(`--${alone.join(' and --')} needs --sumo`);
+  if (alone.length > 0)
+    throw new OperatorError(`--${alone.join(' and --')} can only be used with --sumo`);
   const named = file ?? shippedDistrict;
   const district = readDistrict(named);
   return {

@@ -1,6 +1,7 @@
 /**
- * `greenwave watch`: shows a running district in the browser. It joins as an observer and streams
- * what it receives to the page. It changes nothing, does not vote and is in no node's view.
+ * `greenwave watch`: shows a running district in the web UI. The command joins as an observer and
+ * streams the messages that it receives to the browser. It is read-only, does not vote and is not
+ * in any node's membership view.
  */
 
 import pc from 'picocolors';
@@ -34,26 +35,29 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
   .addOption(insecureOption())
   .option(
     '--page-port <number>',
-    'port of the page (default: the first free one)',
+    'port of the web UI (default: the first free port)',
     wholeNumber(0, 65_535),
   )
-  .option('--json', 'print journal lines; the address of the page goes to standard error')
+  .option('--json', 'print the journal as JSON lines, and the URL of the web UI to standard error')
   .document({
     notes: [
-      'The page is served on this machine only. It shows what an observer can know: members, roles, terms, the log, and the stages and alarms that nodes report. Lamps and the journals of nodes are on the page of `greenwave up`.',
+      'The web UI is served on localhost only. It shows the information ' +
+        'available to an observer: members, roles, terms, the replicated log, ' +
+        'and the stages and alarms that nodes report. Lamp states and node ' +
+        'journals are shown only in the web UI of `greenwave up`.',
     ],
     examples: [
       {
-        does: 'Watch the district that runs on this machine',
+        does: 'Watch the district on this machine',
         run: 'greenwave watch',
         isEndless: true,
       },
     ],
-    exits: { 0: 'it was stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const stream = new PageStream(district, 'greenwave watch only watches');
+    const stream = new PageStream(district, 'greenwave watch is read-only');
     const print = livePrinter(options.json && journalNotice(() => 'watch'));
     const write = (line: JournalLine) => {
       if (options.json) print(JSON.stringify(line));
@@ -63,12 +67,12 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     const stopped = stopSignal();
     try {
       const say = options.json ? complain : print;
-      say(`${district.name} is shown at ${pc.underline(server.url)} (Ctrl-C ends this)`);
+      say(`${district.name} is shown at ${pc.underline(server.url)} (press Ctrl-C to stop)`);
       const keyring = followedKeyring(district.name, options.interface, options, say);
       await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {
       server.close();
     }
-    // Timers of the observer's transport must not keep the process alive.
+    // Exit explicitly, because the timers of the observer's transport would keep the process alive.
     process.exit();
   });

@@ -1,12 +1,13 @@
 /**
- * Finds out whether an operator named the district file in the wrong place. Some commands take it
- * first, others last.
+ * Detects a district file that was passed in the wrong argument position. Some commands take the
+ * file first, others last.
  */
 import { extname } from 'node:path';
 
 /**
- * Returns the arguments with the file in its right place, if `missing` was taken for the district
- * file and another argument is a file. Whoever typed an extension meant a file.
+ * Returns the arguments with the district file moved to the correct position, if `missing` was
+ * parsed as the district file and another argument is an existing file. Returns undefined if
+ * `missing` has an extension, because the user then intended it as a file name.
  */
 export const reorderArguments = (
   args: readonly string[],

@@ -1,10 +1,10 @@
-/** The intersections that a command line names. */
+/** Resolves the intersection ids given on the command line. */
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 /**
- * The intersections with these ids, or all if none is named. Throws an `OperatorError` that lists
- * the existing ones.
+ * Returns the intersections with the given ids, or all intersections if `ids` is empty. For an
+ * unknown id, throws an `OperatorError` that lists the valid ids.
  */
 export const chosenIntersections = (
   file: string,
@@ -16,6 +16,6 @@ export const chosenIntersections = (
     const found = intersections.find((intersection) => intersection.id === id);
     if (found) return found;
     const known = intersections.map((intersection) => intersection.id).join(', ');
-    throw new OperatorError(`${file} has no intersection ${id}; it has ${known}`);
+    throw new OperatorError(`${file} has no intersection ${id}; available intersections: ${known}`);
   });
 };

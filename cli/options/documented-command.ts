@@ -1,44 +1,45 @@
 /**
- * A command with its documentation. Its help and its section of docs/commands.md are made from the
- * same notes, examples and exit codes, so they cannot differ. A test runs the examples as printed.
+ * A Commander command with attached documentation. The help text and the command's section in
+ * docs/commands.md are generated from the same notes, examples and exit codes, so they cannot
+ * diverge. A test runs the examples exactly as printed.
  */
 import { Command, type Help, type Option } from 'commander';
 import { similarOptions } from './similar-options.ts';
 
 export interface Example {
-  /** The purpose: a short sentence without its full stop. */
+  /** Description of the example: a short sentence without a full stop. */
   readonly does: string;
-  /** The command lines, typed in the root of a clone, one after another. */
+  /** Shell commands, one per line, to run from the repository root. */
   readonly run: string;
-  /** The output, shortened by `…`. Numbers differ from run to run. */
+  /** Sample output, with `…` for omitted text. Numbers vary between runs. */
   readonly prints?: string;
-  /** The command runs until it is stopped. */
+  /** True if the command runs until it is stopped. */
   readonly isEndless?: true;
-  /** Something required that is not in the repository. */
+  /** A prerequisite of the example that is not in the repository, such as SUMO. */
   readonly needs?: string;
 }
 
 interface Documentation {
-  /** Paragraphs before the examples. */
+  /** Paragraphs that are shown before the examples. */
   readonly notes?: readonly string[];
   readonly examples: readonly Example[];
-  /** Exit codes of this command. Code 2 is always a mistake in the call or in a file. */
+  /** Exit codes of this command. Code 2 always covers invalid arguments and input files. */
   readonly exits: Readonly<Record<number, string>>;
 }
 
-/** Exit codes that mean the same for every command. */
+/** Exit codes that have the same meaning for every command. */
 export const EXITS: Readonly<Record<number, string>> = {
-  0: 'all went well',
-  1: 'something failed, or nobody answered',
-  2: 'a mistake in the command line or in a file; the message says how to mend it',
+  0: 'success',
+  1: 'the operation failed, or no node responded',
+  2: 'invalid arguments or input file; the error message explains how to fix it',
   3: '`node`: another node with this id is running',
-  4: '`node` or `lamps` crashed; the message names the report',
+  4: '`node` or `lamps` crashed; the error message contains the path of the crash report',
 };
 
-const MISTAKE = 'a mistake in the command line or in a file; nothing was done';
-/** The meaning of exit code 2 for commands that need a running district. */
+const MISTAKE = 'invalid arguments or input file; nothing was changed';
+/** Description of exit code 2 for commands that require a running district. */
 export const NOT_DONE =
-  'a mistake in the command line or in a file, a refusal by the district, or no district was found';
+  'invalid arguments or input file, the district rejected the request, or no district was found';
 
 export class DocumentedCommand extends Command {
   documentation: Documentation = { examples: [], exits: {} };
@@ -48,18 +49,21 @@ export class DocumentedCommand extends Command {
     return this;
   }
 
-  /** Must be called once. */
+  /** Attaches the documentation and appends it to the help text. Must be called only once. */
   document(documentation: Documentation): this {
     this.documentation = documentation;
     return this.addHelpText('after', () => this.#helpText());
   }
 
-  /** The exit codes with their meaning, in order. */
+  /** Returns the exit codes and their descriptions, in ascending order. */
   exits(): [string, string][] {
     return Object.entries({ 2: MISTAKE, ...this.documentation.exits });
   }
 
-  /** An option's description already contains the value that it has when none is given. */
+  /**
+   * Removes Commander's "(preset: …)" suffix, because option descriptions already state the preset
+   * value.
+   */
   override createHelp(): Help {
     const help = super.createHelp();
     const describe = help.optionDescription.bind(help);
@@ -67,7 +71,9 @@ export class DocumentedCommand extends Command {
     return help;
   }
 
-  /** Commander calls it. */
+  /**
+   * Overrides the method that Commander calls for an unknown option, to suggest similar options.
+   */
   unknownOption(typed: string): void {
     const options = this.createHelp()
       .visibleOptions(this)
@@ -76,8 +82,8 @@ export class DocumentedCommand extends Command {
     const remedy =
       similar.length > 0
         ? `did you mean ${similar.join(' or ')}?`
-        : `greenwave ${this.name()} --help lists all`;
-    this.error(`error: there is no option ${typed}; ${remedy}`, {
+        : `see greenwave ${this.name()} --help`;
+    this.error(`error: unknown option ${typed}; ${remedy}`, {
       code: 'commander.unknownOption',
     });
   }

@@ -11,7 +11,7 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   d: 1440 * MINUTE_MS,
 };
 
-/** Reads `90`, `90s`, `30m`, `2h` or `3d`. In milliseconds. */
+/** Parses a duration such as `90`, `90s`, `30m`, `2h` or `3d`, and returns milliseconds. */
 export const longDuration = (text: string): number => {
   const [, digits = '', unit = 's'] = /^(\d+(?:\.\d+)?)([smhd])?$/.exec(text.trim()) ?? [];
   const ms = Number(digits) * (UNITS_MS[unit] ?? 0);
@@ -21,12 +21,12 @@ export const longDuration = (text: string): number => {
   return Math.round(ms);
 };
 
-/** Reads `17:30` or `2026-12-24T17:30`. */
+/** Parses an end time such as `17:30` or `2026-12-24T17:30`. */
 export const timeToCome = (text: string): Until => {
   const form = /^(?:(\d{4}-\d\d-\d\d)[T ])?([01]\d|2[0-3]):([0-5]\d)$/;
   const [, date, hours, minutes] = form.exec(text.trim()) ?? [];
   if (hours === undefined || (date !== undefined && Number.isNaN(Date.parse(date)))) {
-    throw new InvalidArgumentError('It must be a time such as 17:30, or 2026-12-24T17:30.');
+    throw new InvalidArgumentError('It must be a time such as 17:30 or 2026-12-24T17:30.');
   }
   return { date, minute: Number(hours) * 60 + Number(minutes) };
 };

@@ -1,6 +1,6 @@
 /**
- * The options that name a NATS server. They stand apart from the connection, so that commands that
- * need none do not load the client.
+ * Command-line options for connecting to a NATS server. They are separate from the connection
+ * module, so that commands that do not use NATS do not load the client library.
  */
 import { InvalidArgumentError, Option } from 'commander';
 
@@ -8,28 +8,37 @@ const serverAddress = (text: string): string => {
   const isKnown = /^(nats|tls):\/\/[^\s/@]+$/.test(text) && URL.canParse(text);
   if (isKnown) return text;
   throw new InvalidArgumentError(
-    'It must be like nats://HOST:4222 or tls://HOST:4222. Passwords belong in a file: --nats-creds.',
+    'It must have the form nats://HOST:4222 or tls://HOST:4222. ' +
+      'Pass credentials in a file with --nats-creds.',
   );
 };
 
-/** `--nats` and the files that belong to it. Where it is not needed, it reaches a district from afar. */
+/**
+ * Creates `--nats` and its credential options. If `isRequired` is false, `--nats` is optional and
+ * selects remote access to a district through its gateway.
+ */
 export const natsOptions = (isNeeded = true): Option[] => [
   new Option(
     '--nats <url>',
     isNeeded
-      ? 'the NATS server, such as nats://127.0.0.1:4222'
-      : 'reach the district through its gateway (greenwave city), from this NATS server',
+      ? 'URL of the NATS server, such as nats://127.0.0.1:4222'
+      : 'connect through this NATS server and the district’s gateway (greenwave city)',
   )
     .argParser(serverAddress)
     .makeOptionMandatory(isNeeded),
-  new Option('--nats-creds <file>', 'credentials for the NATS server, as its tools write them'),
-  new Option('--nats-ca <file>', 'use TLS, and trust the certificates in this file'),
-  new Option('--nats-cert <file>', 'certificate of this client, for TLS'),
-  new Option('--nats-cert-key <file>', 'private key of that certificate'),
+  new Option('--nats-creds <file>', 'NATS credentials file, as written by the NATS tools'),
+  new Option('--nats-ca <file>', 'enable TLS and trust the CA certificates in this file'),
+  new Option('--nats-cert <file>', 'TLS client certificate'),
+  new Option('--nats-cert-key <file>', 'private key of the TLS client certificate'),
 ];
 
-/** The name of a corridor. It becomes a part of the names of plans, which have at most 64 letters. */
+/**
+ * Parses a corridor name. Its length is limited because it becomes part of plan ids, which have at
+ * most 64 characters.
+ */
 export const corridorName = (text: string): string => {
   if (/^[\w.-]{1,40}$/.test(text)) return text;
-  throw new InvalidArgumentError('It must be 1 to 40 letters, digits, dots, - or _.');
+  throw new InvalidArgumentError(
+    'It must consist of 1 to 40 letters, digits, dots, hyphens or underscores.',
+  );
 };

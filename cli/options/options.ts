@@ -1,6 +1,6 @@
 /**
- * Options that several commands share, and parsers for option values. Values are checked while they
- * are parsed, so that an error message names the option.
+ * Options shared by several commands, and parsers for option values. Values are validated during
+ * parsing, so that Commander includes the option name in the error message.
  */
 
 import { isIP } from 'node:net';
@@ -16,47 +16,52 @@ import { natsOptions } from './nats-options.ts';
 
 const JOBS_MAX = 64;
 
-/** A whole number within bounds. */
+/** Returns a parser for an integer between `min` and `max`, inclusive. */
 export const wholeNumber =
   (least: number, most: number) =>
   (text: string): number => {
     const value = Number(text);
     if (!Number.isInteger(value) || value < least || value > most) {
-      throw new InvalidArgumentError(`It must be a whole number from ${least} to ${most}.`);
+      throw new InvalidArgumentError(`It must be an integer between ${least} and ${most}.`);
     }
     return value;
   };
 
-/** Seconds, at most a day. */
+/** Parses a number of seconds, from 0 to one day. */
 export const seconds = (text: string): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value >= 0 && value <= 86_400)) {
-    throw new InvalidArgumentError('It must be a number of seconds, at most a day.');
+    throw new InvalidArgumentError('It must be a number of seconds between 0 and 86400 (one day).');
   }
   return value;
 };
 
-/** Red after yellow in a SUMO scenario: as long for all, or as the network’s program has it. */
+/**
+ * Red clearance time for a SUMO scenario: seconds for all signals, or `network` to use the times in
+ * the network's programs.
+ */
 export type RedClearance = number | 'network';
 
 export const redClearance = (text: string): RedClearance =>
   text === 'network' ? text : seconds(text);
 
-/** Vehicles per hour. */
+/** Parses a traffic demand in vehicles per hour. */
 export const perHour = wholeNumber(0, 100_000);
 
-/** `terminal`, `memory` or `files:DIR`. */
+/** Parses the lamp output: `terminal`, `memory` or `files:DIR`. */
 export const lampsKind = (text: string): LampsKind => {
   if (text === 'terminal' || text === 'memory') return { kind: text };
   if (/^files:./.test(text)) return { kind: 'files', folder: text.slice('files:'.length) };
   throw new InvalidArgumentError('It must be terminal, memory or files:DIR.');
 };
 
-/** A duration in seconds: above zero, at most ten minutes. */
+/** Parses a duration in seconds that is greater than zero and at most ten minutes. */
 export const shortDuration = (text: string): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value > 0 && value <= 600)) {
-    throw new InvalidArgumentError('It must be a number of seconds, more than 0, at most 600.');
+    throw new InvalidArgumentError(
+      'It must be a number of seconds greater than 0 and at most 600.',
+    );
   }
   return value;
 };
@@ -67,34 +72,36 @@ const urlOf = (text: string, schemes: readonly string[], remedy: string): URL =>
   throw new InvalidArgumentError(remedy);
 };
 
-/** The address of an inspector. */
+/** Parses the WebSocket URL of an inspector. */
 const webSocket = (text: string): string =>
   urlOf(
     text,
     ['ws:', 'wss:'],
-    'It must begin with ws:// or wss://, or be left out at the end of the line.',
+    'It must begin with ws:// or wss://. To use the default URL, put the option last.',
   ).href;
 
 export const webPage = (text: string): URL =>
   urlOf(text, ['http:', 'https:'], 'It must begin with http:// or https://.');
 
-/** `--inspect [url]`, an option of every command that runs nodes. */
+/** Creates `--inspect [url]`, for commands that run nodes. */
 export const inspectOption = (): Option =>
   new Option(
     '--inspect [url]',
-    `stream statecharts to an inspector (${INSPECTOR_URL} when no URL is given)`,
+    `stream statechart events to an inspector (${INSPECTOR_URL} if no URL is given)`,
   )
     .preset(INSPECTOR_URL)
     .argParser(webSocket);
 
-/** `--reference`: runs a simulation on XState's own interpreter instead of the stepper. */
+/**
+ * Creates `--reference`, which runs a simulation on the XState interpreter instead of the stepper.
+ */
 export const referenceOption = (): Option =>
   new Option(
     '--reference',
-    'let XState’s own interpreter step the machines: slower, with the same result',
+    'run the machines on the XState interpreter; slower, but gives the same result',
   );
 
-/** `[district]`, an argument of every command that has a default district. */
+/** Creates the `[district]` argument, for commands that have a default district file. */
 export const districtArgument = (description = 'district file'): Argument =>
   new Argument('[district]', description).default(shippedDistrict, 'districts/arterial.json');
 
@@ -109,80 +116,80 @@ const ownAddress = (text: string): string => {
   return text;
 };
 
-/** `--interface`, an option of every command that uses a network. */
+/** Creates `--interface`, for commands that use the network. */
 export const interfaceOption = (): Option =>
   new Option(
     '--interface <ip>',
-    'address of the network interface to use; 127.0.0.1 stays on this machine',
+    'address of the network interface to use; 127.0.0.1 keeps all traffic on this machine',
   )
     .argParser(ownAddress)
     .default('127.0.0.1', '127.0.0.1');
 
-/** `--ttl`, an option of every command that runs nodes. */
+/** Creates `--ttl`, for commands that run nodes. */
 export const ttlOption = (): Option =>
-  new Option('--ttl <hops>', 'how far multicast goes: 1 stays within the local network')
+  new Option('--ttl <hops>', 'multicast TTL; 1 keeps packets within the local network')
     .argParser(wholeNumber(0, 255))
     .default(1);
 
-/** `--jobs`, an option of every command that can use all cores. */
+/** Creates `--jobs`, for commands that can run in parallel on all cores. */
 export const jobsOption = (): Option =>
-  new Option('--jobs <count>', 'processes at once')
+  new Option('--jobs <count>', 'number of parallel processes')
     .argParser(wholeNumber(1, JOBS_MAX))
-    .default(availableParallelism(), 'one for each core');
+    .default(availableParallelism(), 'one per core');
 
-/** `--contents`, an option of every command that prints journals of nodes. */
+/** Creates `--contents`, for commands that print node journals. */
 export const contentsOption = (): Option =>
-  new Option('--contents', 'with --json: include the contents of messages (a fifth more output)');
+  new Option('--contents', 'with --json: include message payloads (about 20 % more output)');
 
-/** `--key-file`, an option of every command that talks to a district. */
+/** Creates `--key-file`, for commands that communicate with a district. */
 export const keyFileOption = (): Option =>
-  new Option('--key-file <file>', 'keys of the district (greenwave key makes them)');
+  new Option('--key-file <file>', 'key file of the district, created by greenwave key');
 
-/** The same option for a child process. */
+/** Returns the arguments that pass `--key-file` on to a child process. */
 export const keyFileArguments = ({ keyFile }: KeyOptions): string[] =>
   keyFile === undefined ? [] : ['--key-file', keyFile];
 
-/** `--insecure`, an option of every command that uses a network. */
+/** Creates `--insecure`, for commands that use the network. */
 export const insecureOption = (): Option =>
-  new Option('--insecure', 'use no keys although others may be there: anybody can command');
+  new Option('--insecure', 'run without keys on a shared network; anyone on it can issue commands');
 
-/** Options of every command that an operator gives to a running district. */
+/** Creates the options shared by all operator commands that act on a running district. */
 export const operatorOptions = (): Option[] => [
   interfaceOption(),
   keyFileOption(),
   insecureOption(),
   ...natsOptions(false),
-  new Option('--json', 'print one JSON object'),
+  new Option('--json', 'print the result as JSON'),
 ];
 
-/** `--crashes`, an option of every long-running command. */
+/** Creates `--crashes`, for long-running commands. */
 export const crashesOption = (): Option =>
   new Option(
     '--crashes <dir>',
-    "folder of reports of crashes (default: of this district, in the user's state)",
+    'directory for crash reports (default: per district, in the user’s state directory)',
   );
 
-/** `--event-log`, an option of the commands that write or read the event logs of intersections. */
+/** Creates `--event-log`, for commands that read or write the event logs of intersections. */
 export const eventLogOption = (): Option =>
   new Option(
     '--event-log <dir>',
-    'folder of event logs (default: event-log, beside the folder of reports of crashes)',
+    'directory for event logs (default: event-log, next to the crash report directory)',
   );
 
 const SEEDS_MAX = 100_000;
 
-/** A number above 0, at most `most`. */
+/** Returns a parser for a number that is greater than 0 and at most `max`. */
 export const positive =
   (most: number) =>
   (text: string): number => {
     const value = Number(text);
     if (text.trim() === '' || !(value > 0 && value <= most)) {
-      throw new InvalidArgumentError(`It must be a number above 0, at most ${most}.`);
+      throw new InvalidArgumentError(`It must be a number greater than 0 and at most ${most}.`);
     }
     return value;
   };
 
-/** A range of seeds, such as `1..200`. */
+/** Parses an inclusive range of seeds, such as `1..200`. */
 export const seedRange = (text: string): number[] => {
   const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
   const [from, to] = [Number(first), Number(last)];
@@ -192,22 +199,23 @@ export const seedRange = (text: string): number[] => {
   return Array.from({ length: to - from + 1 }, (_, k) => from + k);
 };
 
-/** How many nodes share each intersection. */
+/** Parses the number of nodes that share each intersection. */
 export const sharerCount = (text: string): Sharers => {
   const sharers = sharerCounts.find((known) => `${known}` === text);
   if (sharers) return sharers;
   throw new InvalidArgumentError(`It must be one of ${sharerCounts.join(', ')}.`);
 };
 
-/** Positions of faults in a schedule, such as `3,17,21`. */
+/** Parses a list of indices into a fault schedule, such as `3,17,21`. */
 export const positionList = (text: string): number[] => {
-  if (!/^(\d+(,\d+)*)?$/.test(text)) throw new InvalidArgumentError('It must be like 3,17,21.');
+  if (!/^(\d+(,\d+)*)?$/.test(text))
+    throw new InvalidArgumentError('It must be a list such as 3,17,21.');
   return text === '' ? [] : text.split(',').map(Number);
 };
 
-/** For commands that run or read a SUMO scenario. */
+/** Creates `--reach`, for commands that run or read a SUMO scenario. */
 export const reachOption = (): Option =>
   new Option(
     '--reach <folder>',
-    'where the scenario may read and write files (default: its own folder)',
+    'directory in which the scenario may read and write files (default: the scenario’s directory)',
   );

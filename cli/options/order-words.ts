@@ -1,4 +1,7 @@
-/** Reads the words of `greenwave order`: an intersection, what it is to do, and the district file. */
+/**
+ * Parses the positional arguments of `greenwave order`: the intersection, the order and the
+ * district file.
+ */
 
 import { extname } from 'node:path';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
@@ -6,14 +9,14 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Wish } from '../../runtime/operator/order-commands.ts';
 
 export interface OrderWords {
-  /** Undefined for all intersections. */
+  /** The target intersection, or undefined for all intersections. */
   readonly intersection?: string;
-  /** Undefined to list what stands. */
+  /** The requested override, or undefined to list the active overrides. */
   readonly wish?: Wish;
   readonly file: string;
 }
 
-/** The words that follow each order. */
+/** The arguments that each order takes, as shown in error messages. */
 const FORMS: Readonly<Record<string, readonly string[]>> = {
   flash: [],
   dark: [],
@@ -35,7 +38,7 @@ interface Flags {
   readonly next?: true;
 }
 
-/** Whether the word is meant as the district file. */
+/** True if the argument looks like the name of a district file. */
 const isFile = (word: string): boolean => extname(word) === '.json';
 
 export const readOrderWords = (words: readonly string[], { all, next }: Flags): OrderWords => {
@@ -47,20 +50,22 @@ export const readOrderWords = (words: readonly string[], { all, next }: Flags): 
   const form = order !== undefined && Object.hasOwn(FORMS, order) ? FORMS[order] : undefined;
   if (order === undefined || !form) {
     const orders = Object.keys(FORMS).join(', ');
-    const what = order === undefined ? 'say what it is to do' : `there is no order ${order}`;
-    throw new OperatorError(`${what}: one of ${orders}`);
+    const what = order === undefined ? 'missing order' : `unknown order ${order}`;
+    throw new OperatorError(`${what}; expected one of ${orders}`);
   }
-  if (next && order !== 'stage') throw new OperatorError('--next goes with stage alone');
+  if (next && order !== 'stage') throw new OperatorError('--next can only be used with stage');
   const needed = next ? [] : form;
   if (all && form.length > 0) {
-    throw new OperatorError(`${order} is for one intersection: name it, and leave out --all`);
+    throw new OperatorError(
+      `${order} applies to a single intersection; specify the intersection and remove --all`,
+    );
   }
   const named = rest.slice(0, needed.length);
   const [file = shippedDistrict, ...more] = rest.slice(needed.length);
   if (named.length < needed.length || named.some(isFile) || more.length > 0) {
     const remedy = order === 'stage' ? ', or --next' : '';
     throw new OperatorError(
-      `after ${order} come ${[...needed, 'the district file if need be'].join(', then ')}${remedy}`,
+      `${order} expects ${[...needed, 'an optional district file'].join(', then ')}${remedy}`,
     );
   }
   return {
@@ -74,7 +79,9 @@ const wishOf = (order: Wish['order'], [of, value]: readonly string[]): Wish => {
   const values = VALUES[order];
   if (!values || value === undefined) return { order, ...(of !== undefined && { of }) };
   if (!Object.hasOwn(values, value)) {
-    throw new OperatorError(`"${value}" is none of ${Object.keys(values).join(', ')}`);
+    throw new OperatorError(
+      `invalid value "${value}"; expected one of ${Object.keys(values).join(', ')}`,
+    );
   }
   const on = values[value];
   return { order, ...(of !== undefined && { of }), ...(on !== undefined && { on }) };

@@ -6,19 +6,21 @@ import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
 type Offsets = PlanChanges['offsets'];
 type Splits = PlanChanges['splits'];
 
-/** Reads `NAME=SECONDS,NAME=SECONDS`. */
+/** Parses a list of the form `NAME=SECONDS,NAME=SECONDS`. */
 const readSeconds = (text: string, form: string) =>
   text.split(',').map((part) => {
     const at = part.lastIndexOf('=');
     const [name, digits] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
     const seconds = Number(digits);
     if (name === '' || digits.trim() === '' || !(seconds >= 0 && seconds <= 600)) {
-      throw new InvalidArgumentError(`"${part}" is not ${form}, with at most 600 seconds.`);
+      throw new InvalidArgumentError(
+        `"${part}" must have the form ${form}, with at most 600 seconds.`,
+      );
     }
     return { name, seconds };
   });
 
-/** The value of `--offset`, which may be given several times. */
+/** Parses the value of `--offset`, which is repeatable. */
 export const orderedOffsets = (text: string, before: Offsets = []): Offsets => [
   ...before,
   ...readSeconds(text, 'INTERSECTION=SECONDS').map(({ name, seconds }) => ({
@@ -27,13 +29,16 @@ export const orderedOffsets = (text: string, before: Offsets = []): Offsets => [
   })),
 ];
 
-/** The value of `--split`. The last colon separates, as in routes. */
+/**
+ * Parses the value of `--split`. As in routes, the last colon separates the intersection from the
+ * stage.
+ */
 export const orderedSplits = (text: string, before: Splits = []): Splits => [
   ...before,
   ...readSeconds(text, 'INTERSECTION:STAGE=SECONDS').map(({ name, seconds }) => {
     const at = name.lastIndexOf(':');
     if (at <= 0 || at === name.length - 1) {
-      throw new InvalidArgumentError(`"${name}" is no INTERSECTION:STAGE.`);
+      throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:STAGE.`);
     }
     return { intersection: name.slice(0, at), stage: name.slice(at + 1), splitS: seconds };
   }),

@@ -1,6 +1,6 @@
 /**
- * Reaches a district for an operator's command: on its own network, or with `--nats` from the centre
- * of its city. The client of NATS is loaded only for the latter.
+ * Connects an operator command to a district: directly on the district's network, or through its
+ * city gateway with `--nats`. The NATS client is loaded only in the second case.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -10,7 +10,7 @@ import { type Joining, withObserver } from '../../runtime/operator/observer.ts';
 
 export type Reaching = Joining & Partial<NatsOptions>;
 
-/** Reaches the district, runs `act`, and leaves, even after an error. */
+/** Connects to the district, runs `callback`, and disconnects even if `callback` throws. */
 export const withDistrict = async <T>(
   district: District,
   reaching: Reaching,

@@ -1,4 +1,4 @@
-/** Options of the commands for RSMP. */
+/** Option parsers for the RSMP commands. */
 import { InvalidArgumentError } from 'commander';
 
 export interface SocketAddress {
@@ -6,13 +6,13 @@ export interface SocketAddress {
   readonly port: number;
 }
 
-/** `HOST:PORT`. An IPv6 address stands in brackets. */
+/** Parses `HOST:PORT`. An IPv6 address must be enclosed in brackets. */
 export const supervisorAddress = (text: string): SocketAddress => {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:\s]+)):(\d{1,5})$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits);
   if (host === undefined || port < 1 || port > 65_535) {
-    throw new InvalidArgumentError('It must be like rsmp.example:13111.');
+    throw new InvalidArgumentError('It must have the form HOST:PORT, such as rsmp.example:13111.');
   }
   return { host, port };
 };

@@ -1,20 +1,23 @@
 /**
- * Finds the option that was meant. Commander's own guess also names options that only have some
- * letters in common, such as `--for` for `--port`.
+ * Suggests corrections for an unknown option. Commander's built-in suggestions are too loose: they
+ * include options that only share a few letters, such as `--for` for `--port`.
  */
 
-/** Those with the same word in their name, or else those that are one typing mistake away. */
+/**
+ * Returns the options that share a hyphen-separated part with `typed`. If there are none, returns
+ * the options that are one typo away.
+ */
 export const similarOptions = (typed: string, options: readonly string[]): string[] => {
   const words = wordsIn(typed);
   const related = options.filter((option) => wordsIn(option).some((word) => words.includes(word)));
   return related.length > 0 ? related : options.filter((option) => isMistyped(typed, option));
 };
 
-/** `--no-page` → `page`. */
+/** Splits an option name into its parts, without `no`: `--no-page` gives `page`. */
 const wordsIn = (option: string): string[] =>
   option.split('-').filter((word) => word !== '' && word !== 'no');
 
-/** Whether one letter is wrong, missing or too much, or two are exchanged. */
+/** True if the strings differ by at most one substitution, deletion, insertion or transposition. */
 const isMistyped = (typed: string, meant: string): boolean => {
   let start = 0;
   while (start < typed.length && typed[start] === meant[start]) start += 1;

@@ -44,7 +44,7 @@ export const runOptionsOf = (seed: number, options: SimulateArguments): Simulate
   ...(options.reference && { reference: true }),
 });
 
-/** The arguments that determine a run, as they are typed. */
+/** Returns the command-line arguments that set the duration of a run. */
 const lengthArgs = ({ minutes, hours }: SimulateArguments) =>
   hours === undefined ? ['--minutes', `${minutes ?? 10}`] : ['--hours', `${hours}`];
 

@@ -1,7 +1,7 @@
-/** Options that take several words, separated by commas. */
+/** Parser for options that take a comma-separated list. */
 import { InvalidArgumentError } from 'commander';
 
-/** Words separated by commas; only `known` ones and `all`, if there are some. */
+/** Returns a parser for a comma-separated list. If `allowed` is given, every item must be in it. */
 export const listOf =
   (known?: readonly string[]) =>
   (text: string, before: readonly string[] = []): string[] => {
@@ -9,7 +9,7 @@ export const listOf =
     const strange = known && words.find((word) => !known.includes(word));
     if (strange !== undefined || words.length === 0) {
       throw new InvalidArgumentError(
-        `"${strange ?? text}" is none of ${known?.join(', ') ?? 'them'}.`,
+        `"${strange ?? text}" is not one of ${known?.join(', ') ?? 'the allowed values'}.`,
       );
     }
     return [...before, ...words];

@@ -2,7 +2,10 @@
 import Table from 'cli-table3';
 import type { AnyControl, Mean } from '../../integrations/sumo/benchmark/means.ts';
 
-/** One row for each scenario and one column for each control; `!` marks unsafe runs. */
+/**
+ * Formats a table with one row per scenario and one column per control mode. `!` marks runs with
+ * safety violations.
+ */
 export const tableOf = (means: readonly Mean[], controls: readonly AnyControl[]): string => {
   const table = new Table({
     head: ['', ...controls],

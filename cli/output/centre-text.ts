@@ -3,19 +3,22 @@
 import pc from 'picocolors';
 import type { CentreLine } from '../../integrations/nats/centre/run-centre.ts';
 
-/** What others wrote cannot command the terminal. */
+/**
+ * Replaces control characters, so that text from remote districts cannot inject terminal escape
+ * sequences.
+ */
 const plain = (text: string): string => text.replaceAll(/\p{Cc}/gu, '�');
 
 export const centreText = (line: CentreLine): string => {
   switch (line.kind) {
     case 'page':
-      return `The page: ${pc.underline(line.text)} (Ctrl-C ends this)`;
+      return `Web UI: ${pc.underline(line.text)} (press Ctrl-C to stop)`;
     case 'server':
       return line.text;
     case 'district':
-      return `${pc.bold(plain(line.name))} is there`;
+      return `discovered district ${pc.bold(plain(line.name))}`;
     case 'refused':
-      return pc.yellow(plain(`refused from ${line.name}: ${line.reason}`));
+      return pc.yellow(plain(`rejected a message from ${line.name}: ${line.reason}`));
     case 'happening': {
       const { name, happening } = line;
       const { kind, text, node, sinceMs } = happening;

@@ -9,10 +9,10 @@ export const clearText = ({
   refused,
 }: ClearResult): string => {
   const was = reason === null ? [] : [`${intersection} was latched to flashing: ${reason}`];
-  if (refused !== undefined) return [...was, `It is not cleared: ${refused}`].join('\n');
+  if (refused !== undefined) return [...was, `The latch was not cleared: ${refused}`].join('\n');
   if (!isCleared) return `${intersection} is not latched: nothing to clear.`;
   const next = isRunning
-    ? 'Cleared: it shows steady red now, then follows its nodes again.'
-    : 'Cleared: no lamp driver runs; it begins with steady red when it is started.';
+    ? 'Cleared: the intersection shows steady red, then resumes normal control.'
+    : 'Cleared: no lamp driver is running; the next one will start with steady red.';
   return [...was, next].join('\n');
 };

@@ -7,8 +7,14 @@ import type { Verdict } from '../../simulation/conformance/verdicts.ts';
 import type { Address } from '../../transport/transport.ts';
 
 export const missingNodeText = ({ ended, others }: Findings, { host, port }: Address): string => {
-  const heard = others.length > 0 ? `; heard: ${others.join(', ')}` : '; nobody else was heard';
-  return `${host}:${port}: ${ended}${heard}. Does it run under this district file, on this interface?`;
+  const heard =
+    others.length > 0
+      ? `; other nodes detected: ${others.join(', ')}`
+      : '; no other node was detected';
+  return (
+    `${host}:${port}: ${ended}${heard}. Check that the node is ` +
+    'running with this district file and on this interface.'
+  );
 };
 
 const colours = {
@@ -20,7 +26,7 @@ const colours = {
 
 export const findingsText = ({ node, verdicts, ended, pauseMs }: Findings): string => {
   const table = new Table({
-    head: ['', 'protocol.md', 'sentence', 'tried'],
+    head: ['', 'protocol.md', 'requirement', 'count'],
     colWidths: [13, 24, 74, 7],
     wordWrap: true,
     style: { head: [], border: [] },
@@ -33,10 +39,11 @@ export const findingsText = ({ node, verdicts, ended, pauseMs }: Findings): stri
   const sum = (['passed', 'failed', 'not reached', 'not asked'] as const)
     .map((of) => `${count(of)} ${of}`)
     .join(', ');
-  const end = ended === undefined ? '' : `. It ended early: ${ended}`;
+  const end = ended === undefined ? '' : `. The test ended early: ${ended}`;
   const busy =
     pauseMs === undefined
       ? ''
-      : `\nBeats were up to ${pauseMs} ms apart, as on a busy host: what failed may be due to that.`;
+      : `\nHeartbeats were up to ${pauseMs} ms apart, which ` +
+        'suggests a busy host and may explain the failures.';
   return `${table}\n${node}: ${sum}${end}${busy}\n`;
 };

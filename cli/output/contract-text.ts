@@ -9,15 +9,20 @@ const outcomeText = ({ outcome, changes, nodes }: ContractResult): string => {
   const late = nodes.filter(({ readyMs }) => readyMs === null).map(({ node }) => node);
   switch (outcome) {
     case 'same':
-      return 'the district runs by this contract already';
+      return 'the district already uses this configuration';
     case 'withdrawn':
-      return `taken back: ${changes.map(({ text }) => text).join(', ')}`;
+      return `withdrawn: ${changes.map(({ text }) => text).join(', ')}`;
     case 'half-way':
-      return `the change is half-way, because not all are ready: ${late.join(', ') || 'the leader waits'}. The former contract is in force. It goes on by itself when they are, or when they are gone; --withdraw takes it back`;
+      return (
+        'the change is pending (not ready: ' +
+        `${late.join(', ') || 'the leader is still waiting'}). The previous configuration ` +
+        'remains in effect. The change completes automatically once all nodes are ready or ' +
+        'have left; use --withdraw to roll it back'
+      );
     case 'unseen':
-      return 'the new contract is in force, but not all nodes were seen under it in time';
+      return 'the new configuration is in effect, but not all nodes confirmed it in time';
     case 'changed':
-      return 'the new contract is in force';
+      return 'the new configuration is in effect';
   }
 };
 
@@ -49,14 +54,14 @@ export const stepLines = (step: ContractStep): string[] => {
     case 'validated':
       return step.changes.map(({ text, when }) => `  ${text}: ${when}`);
     case 'resumed':
-      return ['step 1 was agreed on before: going on'];
+      return ['step 1 was already committed; resuming'];
     case 'prepared':
       return [
-        `step 1 is agreed as entry ${step.index} of term ${step.term}, after ${duration(step.ms)}`,
+        `step 1 committed as entry ${step.index} of term ${step.term}, after ${duration(step.ms)}`,
       ];
     case 'switched': {
       const absent = step.absent.length > 0 ? `; absent: ${step.absent.join(', ')}` : '';
-      return [`step 2 is agreed after ${duration(step.ms)}: it is in force${absent}`];
+      return [`step 2 committed after ${duration(step.ms)}: the change is in effect${absent}`];
     }
   }
 };

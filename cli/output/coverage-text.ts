@@ -17,13 +17,13 @@ const countOf = ({ covered, uncovered }: Coverage, kind: ElementKind): string =>
 
 export const coverageTable = (all: readonly Generated[]): string => {
   const table = new Table({
-    head: ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps tried'],
+    head: ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps explored'],
     style: { head: [], border: [] },
   });
   for (const { coverage, suite } of all) {
     const counts = KINDS.map((kind) => countOf(coverage, kind));
     const { steps, depth } = coverage;
-    const tried = `${steps.toLocaleString('en')}, at most ${depth} deep`;
+    const tried = `${steps.toLocaleString('en')}, max depth ${depth}`;
     table.push([coverage.machine, ...counts, String(suite.steps), tried]);
   }
   const notes = all.flatMap(({ coverage }) => notesOn(coverage));
@@ -32,11 +32,11 @@ export const coverageTable = (all: readonly Generated[]): string => {
 
 const notesOn = ({ machine, uncovered, needless, isExhausted }: Coverage): string[] => [
   ...uncovered.map(({ kind, name, reason }) => {
-    const bound = isExhausted ? 'nothing within the bound leads there' : 'not reached';
+    const bound = isExhausted ? 'unreachable within the search bound' : 'not reached';
     const line = `${machine}, ${kind} ${name}: ${reason ?? bound}`;
     return reason === undefined ? pc.red(line) : pc.yellow(line);
   }),
-  ...needless.map((name) => pc.red(`${machine}: ${name} is said to be unreachable, and is not`)),
+  ...needless.map((name) => pc.red(`${machine}: ${name} is declared unreachable, but was reached`)),
 ];
 
 export const coverageLines = (all: readonly Generated[]): object[] =>

@@ -1,4 +1,4 @@
-/** The settings and the figures of `greenwave drive`, in words. */
+/** Formats the settings and the results of `greenwave drive`. */
 
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
@@ -18,9 +18,9 @@ export interface DriveSettings {
 }
 
 export const timeText = (seconds: number | string): string =>
-  typeof seconds === 'number' ? `${seconds} s` : 'of the network';
+  typeof seconds === 'number' ? `${seconds} s` : 'from the network';
 
-/** The settings of a run, as printed beside its figures. */
+/** Returns the settings of a run in the form that is printed with its results. */
 export const settingsOf = ({
   control,
   sense,
@@ -43,7 +43,7 @@ export const settingsOf = ({
   ...(most !== undefined && { most }),
 });
 
-/** Rounds figures for printing: more than two decimals would be noise. */
+/** Rounds all numeric fields to two decimals, because further digits would be noise. */
 export const rounded = <T extends object>(figures: T): T =>
   Object.fromEntries(
     Object.entries(figures).map(([key, value]) => [
@@ -52,7 +52,7 @@ export const rounded = <T extends object>(figures: T): T =>
     ]),
   ) as T;
 
-/** Returns the figures that `--json` prints, with the diagram paths in place of the recording. */
+/** Returns the results that `--json` prints, with the diagram paths instead of the recording. */
 export const jsonFigures = (
   { findings, ...figures }: DriveOutcome,
   diagrams: readonly string[],
@@ -74,40 +74,54 @@ export const textOf = (
 ): string => {
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
-  const deaf = settings.forecasts ? '' : ', without neighbours’ forecasts';
+  const deaf = settings.forecasts ? '' : ', without forecasts from neighbours';
   return [
-    `${control}, sensing ${sense}, seed ${seed}${deaf}: amber ${timeText(amberS)}, red clearance ${timeText(redClearanceS)}, least green ${minGreenS} s`,
-    `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ${s(meanWaitingS)} s, ${s(meanStops)} stops a vehicle`,
-    `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not begin; ${outcome.co2Kg.toFixed(0)} kg of CO2 by ${outcome.sumo}`,
+    `${control}, sensing ${sense}, seed ${seed}${deaf}: amber ${timeText(amberS)}, red ` +
+      `clearance ${timeText(redClearanceS)}, minimum green ${minGreenS} s`,
+    `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
+      `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
+    `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
+      `depart; ${outcome.co2Kg.toFixed(0)} kg of CO2 according to ${outcome.sumo}`,
     ...(outcome.people > 0
       ? [
-          `${outcome.people} people on foot, who lost ${s(outcome.meanPeopleDelayS)} s each; waiting at lights ${s(outcome.meanPeopleWaitingS)} s, ${s(outcome.longestPeopleWaitingS)} s at most`,
+          `${outcome.people} pedestrians, mean delay ` +
+            `${s(outcome.meanPeopleDelayS)} s; mean wait at signals ` +
+            `${s(outcome.meanPeopleWaitingS)} s, maximum ` +
+            `${s(outcome.longestPeopleWaitingS)} s`,
         ]
       : []),
     `${s(outcome.arrivalsOnGreenPercent)} % arrivals on green`,
     `${outcome.teleports} teleports, ${outcome.collisions} collisions, ${outcome.emergencyStops} emergency stops`,
     outcome.longestRedS > 0
-      ? `longest red before somebody who waits: ${s(outcome.longestRedS)} s (${outcome.longestRedAt})`
-      : 'nobody waited at red',
+      ? `longest wait at red: ${s(outcome.longestRedS)} s (${outcome.longestRedAt})`
+      : 'no waits at red',
     ...(outcome.waitedInLine > 0
       ? [
-          `${outcome.waitedInLine} waited in line for longer than one red, ${s(outcome.longestInLineS)} s at most (${outcome.longestInLineAt})`,
+          `${outcome.waitedInLine} vehicles queued through more than one red, for up ` +
+            `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),
     ...deedsIn(outcome),
-    ...diagrams.map((file) => `drawn: ${file}`),
+    ...diagrams.map((file) => `diagram: ${file}`),
     planningIn(outcome),
-    `unsafe: ${outcome.unsafe}; took ${s(outcome.wallS)} s, of which SUMO ${s(outcome.sumoS)} s; ${outcome.memoryMB.toFixed(0)} MB`,
+    `safety violations: ${outcome.unsafe}; run time ${s(outcome.wallS)} s, including ` +
+      `${s(outcome.sumoS)} s in SUMO; ${outcome.memoryMB.toFixed(0)} MB`,
   ].join('\n');
 };
 
 const planningIn = ({ planning }: DriveOutcome): string => {
   const { steps, wallPercent, medianMs, p99Ms, maxMs } = planning;
   const ms = [medianMs, p99Ms, maxMs].map((value) => value.toFixed(2));
-  return `planning: ${s(wallPercent)} % of the time it took, ${steps} steps; a step ${ms[0]} ms (median), ${ms[1]} ms (p99), ${ms[2]} ms (most)`;
+  return (
+    `planning: ${s(wallPercent)} % of the run time, ${steps} steps; per step ` +
+    `${ms[0]} ms (median), ${ms[1]} ms (p99), ${ms[2]} ms (max)`
+  );
 };
 
-/** The injected faults and their effects; empty when nothing happened. */
+/**
+ * Formats the injected faults, leader changes and flashing periods. Returns no lines if there were
+ * none.
+ */
 const deedsIn = ({ deeds, leaders, leaderlessS, flashing }: DriveOutcome): string[] => {
   const led = leaders.map(({ atS, leader, term, district }) => {
     const place = district === undefined ? '' : ` of ${district}`;
@@ -116,7 +130,7 @@ const deedsIn = ({ deeds, leaders, leaderlessS, flashing }: DriveOutcome): strin
   const hasMoved = deeds.length > 0 || leaders.length !== 1 || leaderlessS > 0;
   return [
     ...deeds.map(({ atS, what }) => `at ${s(atS)} s: ${what}`),
-    ...(hasMoved ? [`led: ${led.join(', ')}; nobody for ${s(leaderlessS)} s`] : []),
+    ...(hasMoved ? [`leaders: ${led.join(', ')}; no leader for ${s(leaderlessS)} s`] : []),
     ...flashing.map(
       ({ intersection, atS, forS }) => `${intersection} flashed for ${s(forS)} s from ${s(atS)} s`,
     ),

@@ -62,7 +62,9 @@ export const formatImport = (result: ImportResult, output: string): string => {
   const notes = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
   for (const { id, cycleS, intersections: count } of plans) {
     const next =
-      count < intersections.length ? 'add the others before you give it hours' : 'no hours yet';
+      count < intersections.length
+        ? 'add the remaining intersections before scheduling it'
+        : 'not scheduled yet';
     notes.push(
       `plan ${id}: cycle ${cycleS} s, ${count} of ${counted(intersections.length, 'intersection')}; ${next}\n`,
     );

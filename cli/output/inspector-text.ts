@@ -5,8 +5,8 @@ import { timeOfDay } from './journal-text.ts';
 
 export const listeningText = (page: string, stream: string, frame: URL): string =>
   [
-    `${pc.bold(page)}  frames ${frame.href}`,
-    `${pc.bold(stream)}    for createWebSocketReceiver of @statelyai/inspect, and for nodes:`,
+    `${pc.bold(page)}  embeds ${frame.href}`,
+    `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect, and for nodes:`,
     pc.dim(`  greenwave up --inspect ${stream}`),
   ].join('\n');
 
@@ -14,16 +14,16 @@ export const inspectorText = (news: News): string => {
   const time = pc.dim(timeOfDay(Date.now()));
   switch (news.kind) {
     case 'nodeCame':
-      return `${time} ${pc.bold(news.node)} streams`;
+      return `${time} ${pc.bold(news.node)} connected`;
     case 'nodeWent':
-      return `${time} ${pc.bold(news.node)} is gone`;
+      return `${time} ${pc.bold(news.node)} disconnected`;
     case 'viewerCame':
-      return `${time} viewer ${news.viewer} looks on`;
+      return `${time} viewer ${news.viewer} connected`;
     case 'viewerWent':
-      return `${time} viewer ${news.viewer} is gone${news.reason ? `: ${news.reason}` : ''}`;
+      return `${time} viewer ${news.viewer} disconnected${news.reason ? `: ${news.reason}` : ''}`;
     case 'dropped':
-      return `${time} viewer ${news.viewer} reads too slowly: ${news.count} messages dropped`;
+      return `${time} viewer ${news.viewer} is too slow: ${news.count} messages dropped`;
     case 'refused':
-      return `${time} refused: ${news.reason}`;
+      return `${time} rejected: ${news.reason}`;
   }
 };

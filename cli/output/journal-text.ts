@@ -1,4 +1,7 @@
-/** Journal lines as text for people. Lines that matter only to programs have none. */
+/**
+ * Formats journal lines as human-readable text. Lines that are only of interest to tools are
+ * omitted.
+ */
 import pc from 'picocolors';
 import { commandText } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
@@ -14,7 +17,7 @@ const orderWithEnd = (order: Order): string => {
 const factText = (event: Fact): string | undefined => {
   switch (event.type) {
     case 'wire.opened':
-      return `listens on ${event.host}:${event.port}`;
+      return `listening on ${event.host}:${event.port}`;
     case 'membership.joined':
       return `${event.peer} joined`;
     case 'membership.left':
@@ -22,15 +25,17 @@ const factText = (event: Fact): string | undefined => {
     case 'detector.suspected':
       return pc.yellow(`suspects ${event.peer}: ${event.reason}`);
     case 'genesis.formed':
-      return `belongs to group ${event.group}`;
+      return `joined cluster ${event.group}`;
     case 'membership.outlived':
-      return pc.yellow(`others know a later life of it (${event.by}): begins anew above`);
+      return pc.yellow(
+        `peers have seen a newer incarnation of this node (${event.by}); restarting`,
+      );
     case 'membership.refused':
-      return pc.yellow(`refused ${event.peer}: ${event.reason}`);
+      return pc.yellow(`rejected ${event.peer}: ${event.reason}`);
     case 'merge.yielded':
-      return pc.yellow(`leaves its group for ${event.group}`);
+      return pc.yellow(`leaving its cluster to merge into ${event.group}`);
     case 'election.elected':
-      return pc.cyan(`${event.leader} leads in term ${event.term}`);
+      return pc.cyan(`${event.leader} is the leader in term ${event.term}`);
     case 'election.lost':
       return pc.yellow(`lost the leader of term ${event.term}: ${event.reason}`);
     case 'replica.committed':
@@ -38,56 +43,58 @@ const factText = (event: Fact): string | undefined => {
     case 'orders.changed':
       return pc.cyan(
         event.orders.length > 0
-          ? `by order: ${event.orders.map(orderWithEnd).join(', ')}`
-          : 'no order stands any more',
+          ? `active overrides: ${event.orders.map(orderWithEnd).join(', ')}`
+          : 'all overrides have ended',
       );
     case 'phases.changed':
       return pc.green(`stage ${event.stage} for ${event.greenS} s (${event.mode})`);
     case 'phases.doubted':
       return pc.yellow(
-        `traffic waits longer than foreseen: runs its own program for ${event.forS / 60} min`,
+        'traffic is waiting longer than predicted; falling back to ' +
+          `the local program for ${event.forS / 60} min`,
       );
     case 'contract.changed':
       return event.changes.length > 0
-        ? pc.cyan(`runs by the contract that is agreed: ${event.changes.join(', ')}`)
+        ? pc.cyan(`applied the new cluster configuration: ${event.changes.join(', ')}`)
         : undefined;
     case 'lamps.lost':
-      return pc.red(`lamp driver lost: ${event.reason}`);
+      return pc.red(`lost the connection to the lamp driver: ${event.reason}`);
     case 'lamps.refused':
-      return pc.red(`lamp driver refused: ${event.reason}`);
+      return pc.red(`rejected by the lamp driver: ${event.reason}`);
     default:
       return undefined;
   }
 };
 
-/** Advice for a rejection, where the remedy is not obvious. */
+/** Returns a hint for rejection codes whose remedy is not obvious. */
 const remedyOf = (code: string | undefined): string =>
-  code === 'contractMismatch' ? ' (one of the two needs the district file of the other)' : '';
+  code === 'contractMismatch' ? ' (both nodes must use the same district file)' : '';
 
-/** The text of a line, without its time. */
+/** Formats a journal line without its timestamp. Returns undefined if the line is not shown. */
 export const textOf = (line: JournalLine): string | undefined => {
   switch (line.kind) {
     case 'fact':
       return factText(line.event);
     case 'refused':
       return pc.red(
-        `refused${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
+        `rejected${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
       );
     case 'error':
       return pc.red(line.message);
     case 'alarm':
-      // Its beginning and its end are told by other lines.
+      // Show only acknowledgements, because other journal lines report when an alarm is raised or
+      // cleared.
       if (line.standing !== 'acknowledged') return undefined;
-      return pc.cyan(`${line.by} sees to ${line.about ?? line.node} (${line.alarm})`);
+      return pc.cyan(`${line.by} acknowledged ${line.about ?? line.node} (${line.alarm})`);
     default:
       return undefined;
   }
 };
 
 /**
- * The time of day on this host, with its offset to UTC as in RFC 3339: `20:03:21.120+02:00`, or
- * `18:03:21.120Z` on a host that is set to UTC. The offset is on every line, because lines are read
- * alone, and because an hour comes twice when daylight saving time ends.
+ * Formats the local time of day with its UTC offset, as in RFC 3339: `20:03:21.120+02:00`, or
+ * `18:03:21.120Z` on a host that uses UTC. Every line includes the offset, because log lines are
+ * read in isolation and because one hour repeats when daylight saving time ends.
  */
 export const timeOfDay = (t: number, offsetM = -new Date(t).getTimezoneOffset()): string => {
   const time = new Date(t + offsetM * 60_000).toISOString().slice(11, 23);

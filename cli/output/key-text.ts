@@ -4,21 +4,27 @@ import type { RotationResult } from '../../runtime/keys/key-rotation.ts';
 
 export const madeText = ({ files: [file = '', operator], key }: CreatedKeys): string =>
   [
-    `Key ${key} is made.`,
+    `Created key ${key}.`,
     `  ${file}  for nodes (--key-file)`,
     operator === undefined
-      ? '  Operators have no key of their own: whoever has this file may command.'
+      ? '  No operator key was created: anyone who has this file can issue commands.'
       : `  ${operator}  for operators: plan, order, contract, preempt, priority, clear, recover`,
   ].join('\n');
 
 export const rotatedText = ({ step, files, seals, accepts }: RotationResult): string => {
-  const give = `Give ${files.join(' and ')} to all hosts that have them`;
+  const give = `Copy ${files.join(' and ')} to all hosts that use them`;
   switch (step) {
     case 1:
-      return `Step 1 of 3: ${accepts[0]} is accepted, ${seals} still seals. ${give}, wait until all nodes say so, then rotate again.`;
+      return (
+        `Step 1 of 3: ${accepts[0]} is now accepted, and messages are still signed with ` +
+        `${seals}. ${give}, wait until all nodes have reloaded the keys, then rotate again.`
+      );
     case 2:
-      return `Step 2 of 3: ${seals} seals, ${accepts[0]} is still accepted. ${give}, wait until all nodes say so, then rotate again.`;
+      return (
+        `Step 2 of 3: messages are now signed with ${seals}, and ${accepts[0]} is still ` +
+        `accepted. ${give}, wait until all nodes have reloaded the keys, then rotate again.`
+      );
     case 3:
-      return `Step 3 of 3: ${seals} alone is left. ${give}; who still has the former key is shut out.`;
+      return `Step 3 of 3: only ${seals} remains. ${give}; anyone who has only the old key is locked out.`;
   }
 };

@@ -10,7 +10,7 @@ import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import type { Shown } from '../../runtime/run-lamp-driver.ts';
 import { timeOfDay } from './journal-text.ts';
 
-/** Prints or records lines. */
+/** Destination for the lamp changes and reports of a lamp driver. */
 interface LineWriter {
   lamps(shown: Shown, node: string): void;
   report(report: Report, node: string): void;

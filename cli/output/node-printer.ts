@@ -5,8 +5,9 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { textOf, timeOfDay } from './journal-text.ts';
 
 /**
- * `isStarting`: this command has just started the lamp driver, so a lost connection at the start is
- * normal and not printed.
+ * Creates a function that prints journal lines as text. `isStarting` returns true if this process
+ * started the lamp driver. In that case, an initial `lamps.lost` event is expected and is not
+ * printed.
  */
 export const plainPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
   let isFirst = true;

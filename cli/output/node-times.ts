@@ -4,7 +4,10 @@ import { duration, percentiles } from '../../runtime/durations.ts';
 /** Formats a duration, or a dash if the event did not occur. */
 export const optionalDuration = (ms: number | null): string => (ms === null ? '–' : duration(ms));
 
-/** Summarises one duration for each node. A node that the change did not reach has `null`. */
+/**
+ * Summarises the time that a change took to reach each node. An entry is `null` if the change did
+ * not reach that node.
+ */
 export const nodeTimesText = (timesMs: readonly (number | null)[]): string => {
   const values = timesMs.filter((ms) => ms !== null);
   if (values.length === 0) return `0 of ${timesMs.length} nodes`;

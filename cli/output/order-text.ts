@@ -10,7 +10,7 @@ import { ordersTable, untilText } from './orders-table.ts';
 
 export const orderListText = (orders: readonly Order[], timeZone: string | undefined): string =>
   orders.length === 0
-    ? 'No order stands: all intersections have normal control.'
+    ? 'No active overrides: all intersections are under normal control.'
     : ordersTable(orders, timeZone);
 
 export const orderResultText = (result: OrderResult, { timeZone }: District): string => {
@@ -22,14 +22,17 @@ export const orderResultText = (result: OrderResult, { timeZone }: District): st
       : isEnded
         ? `${order} ${of} normal`
         : orderText({ ...result, order });
-  const agreed = `${intersection} ${what}: agreed as entry ${index} after ${duration(commitMs)}`;
+  const agreed = `${intersection} ${what}: committed as entry ${index} after ${duration(commitMs)}`;
   if (knownMs === null) {
-    return `${agreed}, but ${intersection} does not answer. It may be cut off from the district and not know of it: look there`;
+    return (
+      `${agreed}, but ${intersection} did not respond. It may be disconnected from the ` +
+      'district and may not have received the override; check it on site'
+    );
   }
-  if (lampsMs === null) return `${agreed}, but its lamps do not show it yet`;
+  if (lampsMs === null) return `${agreed}, but the lamps do not show it yet`;
   const done = isForcing(result)
-    ? `known there after ${duration(knownMs)}`
-    : `lamps after ${duration(lampsMs)}`;
+    ? `received after ${duration(knownMs)}`
+    : `shown after ${duration(lampsMs)}`;
   const end = order === 'normal' || isEnded ? '' : `, until ${untilText(untilMs, timeZone)}`;
   return `${agreed}, ${done}${end}`;
 };

@@ -1,4 +1,4 @@
-/** The table of what stands by order, for `greenwave order` and `greenwave status`. */
+/** Formats the table of active overrides for `greenwave order` and `greenwave status`. */
 
 import Table from 'cli-table3';
 import { localTimeIn } from '../../actors/bus/clock.ts';
@@ -17,11 +17,13 @@ export const ordersTable = (orders: readonly Order[], timeZone: string | undefin
   return String(table);
 };
 
-/** The end of an order in the time zone of the district. */
+/** Formats the expiry time of an override in the district's time zone. */
 export const untilText = (untilMs: number | undefined, timeZone: string | undefined): string =>
-  untilMs === undefined ? 'another order' : endText(untilMs, Date.now(), timeZone);
+  untilMs === undefined ? 'further notice' : endText(untilMs, Date.now(), timeZone);
 
-/** `17:30`, or `2026-12-24 17:30` when that is another day than `nowMs`. */
+/**
+ * Formats `untilMs` as `17:30`, or as `2026-12-24 17:30` if it is not on the same day as `nowMs`.
+ */
 export const endText = (untilMs: number, nowMs: number, timeZone: string | undefined): string => {
   const localTime = localTimeIn(timeZone);
   const { date, minute } = localTime(untilMs);

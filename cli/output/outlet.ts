@@ -1,6 +1,9 @@
-/** Where a command prints. Tests take the place of the terminal. */
+/** The output streams of a command, behind an interface that tests can replace. */
 
-/** `text` is the result, such as a file or a JSON line; `told` is for people. */
+/**
+ * `writeResult` receives the result, such as file contents or a JSON line. `writeMessage` receives
+ * human-readable diagnostics.
+ */
 export interface Outlet {
   text(text: string): void;
   told(text: string): void;

@@ -7,20 +7,21 @@ import type { Released } from '../../runtime/operator/plan-change.ts';
 import { nodeTimesText, optionalDuration } from './node-times.ts';
 
 export const releasedText = ({ released, index, term, commitMs, plan }: Released): string =>
-  `${released} is given back as entry ${index} of term ${term}, after ${duration(commitMs)}. In force now: ${plan}`;
+  `${released} released as entry ${index} of term ${term}, ` +
+  `after ${duration(commitMs)}. Active plan: ${plan}`;
 
 export const planText = ({ plan, index, term, commitMs, nodes }: PlanResult): string => {
   const table = new Table({
-    head: ['node', 'intersection', 'known after', 'lamps after', 'first stage'],
+    head: ['node', 'intersection', 'received after', 'in effect after', 'first stage'],
     style: { head: [], border: [] },
   });
   for (const { node, intersection, takenMs, litMs, stage, onCall } of nodes) {
-    const lit = litMs === null && onCall ? 'when called' : optionalDuration(litMs);
+    const lit = litMs === null && onCall ? 'on call' : optionalDuration(litMs);
     table.push([node, intersection, optionalDuration(takenMs), lit, stage ?? '–']);
   }
   return [
-    `plan ${plan} is agreed as entry ${index} of term ${term}, after ${duration(commitMs)}`,
-    `  known at      ${nodeTimesText(nodes.map(({ takenMs }) => takenMs))}`,
+    `plan ${plan} committed as entry ${index} of term ${term}, after ${duration(commitMs)}`,
+    `  received by   ${nodeTimesText(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${nodeTimesText(nodes.map(({ litMs }) => litMs))}`,
     String(table),
   ].join('\n');

@@ -9,15 +9,18 @@ import type { ClearedCall, LocalCall } from '../../runtime/operator/preemption.t
 import { optionalDuration } from './node-times.ts';
 
 /**
- * The outcome of a call as text, with a table of the nodes where several serve the intersection.
+ * Formats the outcome of a preemption call. For a shared intersection, adds a table with one row
+ * per node.
  */
 export const callText = (call: CallOutcome): string => {
   const { intersection, group, index, commitMs, afterS, nodes } = call;
-  const when = afterS > 0 ? ` to begin after ${afterS} s,` : '';
-  const line = `${intersection} ${group}: agreed as entry ${index} after ${duration(commitMs)},${when} ${outcomeText(call)}`;
+  const when = afterS > 0 ? ` starts after ${afterS} s,` : '';
+  const line =
+    `${intersection} ${group}: committed as entry ${index} after ` +
+    `${duration(commitMs)},${when} ${outcomeText(call)}`;
   if (nodes.length < 2) return line;
   const table = new Table({
-    head: ['node', 'known after', 'gave way after', 'green after'],
+    head: ['node', 'received after', 'gave way after', 'green after'],
     style: { head: [], border: [] },
   });
   for (const { node, takenMs, gaveMs, litMs } of nodes) {
@@ -33,18 +36,23 @@ export const callText = (call: CallOutcome): string => {
 
 const outcomeText = ({ greenMs, isCleared, group }: CallOutcome): string => {
   if (isCleared)
-    return `and cleared: no node that can light ${group} is there, or somebody ended it`;
+    return `then cleared: no node that controls ${group} is available, or an operator cleared the call`;
   return greenText(greenMs);
 };
 
-/** Which nodes had to give way, and whether they answered. */
+/** Describes whether any node had to give up a conflicting green, and whether it responded. */
 const conflictText = ({ waitedFor: waited, nodes }: CallOutcome): string => {
   if (waited.length > 0) {
     const whose = waited.length === 1 ? 'its right' : 'their rights';
-    return `  ${waited.join(', ')} held green in the way and did not answer: ${whose} of way had to run out`;
+    return (
+      `  ${waited.join(', ')} held a conflicting green and did not ` +
+      `respond; waited for ${whose} of way to expire`
+    );
   }
   const isWay = nodes.some(({ gaveMs }) => gaveMs !== null);
-  return isWay ? '  all who held green in the way answered' : '  nothing was in the way';
+  return isWay
+    ? '  all nodes with a conflicting green responded'
+    : '  no node held a conflicting green';
 };
 
 export const greenText = (greenMs: number | null): string =>
@@ -59,12 +67,15 @@ export const localCallText = (
   { intersection, group, greenMs }: LocalCall,
   { district, active }: { district: District; active: boolean },
 ): string => {
-  const outcome = active ? greenText(greenMs) : 'the input is taken back';
+  const outcome = active ? greenText(greenMs) : 'input released';
   return `${intersection} ${group}: ${outcome}${howText(district, intersection)}`;
 };
 
-/** At a shared intersection other nodes must give way, which needs their agreement. */
+/**
+ * Returns a note for shared intersections, where a local call needs consensus because other nodes
+ * must give way.
+ */
 const howText = ({ intersections }: District, intersection: string): string => {
   const found = intersections.find(({ id }) => id === intersection);
-  return found && isShared(found) ? ', asked of the district: several nodes serve it' : '';
+  return found && isShared(found) ? ' (shared intersection: requested through the district)' : '';
 };

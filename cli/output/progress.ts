@@ -1,11 +1,16 @@
-/** Tells how far long work is, on standard error. */
+/** Reports the progress of long-running work on standard error. */
 import pc from 'picocolors';
 
-/** The first pause, and how the pauses grow with the time that has passed. */
+/**
+ * Minimum interval between progress reports. The interval grows in proportion to the elapsed time.
+ */
 const PAUSE_MS = 2_000;
 const PAUSE_SHARE = 0.05;
 
-/** Prints the latest text now and then: often at first, and seldom when the work takes hours. */
+/**
+ * Creates a throttled progress reporter, which prints often at first and rarely once the work has
+ * run for hours.
+ */
 export const progress = (): ((text: () => string) => void) => {
   const startedMs = performance.now();
   let dueMs = startedMs + PAUSE_MS;

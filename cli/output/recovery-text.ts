@@ -5,15 +5,20 @@ export const recoveryText = (node: string, result: RecoveryResult, data: string)
   const { group, generation, lastTerm, lastIndex, snapshotIndex, voters, members, plan } = result;
   const names = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
   const held = [
-    `${data} held of ${node}:`,
-    `  group    ${group === '' ? 'none, but a ballot that was under way' : group} (generation ${generation})`,
-    `  log      up to entry ${lastIndex} of term ${lastTerm}; committed for sure up to ${snapshotIndex}`,
+    `Contents of ${data} (node ${node}):`,
+    '  cluster  ' +
+      `${group === '' ? 'none; a bootstrap ballot was in progress' : group} ` +
+      `(generation ${generation})`,
+    `  log      up to entry ${lastIndex} of term ${lastTerm}; ` +
+      `known to be committed up to ${snapshotIndex}`,
     `  voters   ${names(voters.map((voter) => voter.node))}`,
     `  members  ${names(members)}`,
     `  plan     ${plan ?? 'none'}`,
   ];
   const next = result.recovered
-    ? `It is group ${result.recovered.group} now, with ${node} as its only voter. Start ${node}, then the others.`
-    : `Nothing was changed. With --yes ${node} begins generation ${generation + 1} as its only voter.`;
+    ? `Created cluster ${result.recovered.group} with ${node} as its ` +
+      `only voter. Start ${node}, then the other nodes.`
+    : 'Nothing was changed. Use --yes to start generation ' +
+      `${generation + 1} with ${node} as its only voter.`;
   return [...held, next].join('\n');
 };

@@ -1,6 +1,8 @@
-/** Prints the result of a command that runs once, as text or as one JSON line. */
+/** Prints the result of a one-shot command, as text or as one line of JSON. */
 
-/** Prints `result` as JSON if `--json` was given, and otherwise as `format` renders it. */
+/**
+ * Prints `result` as JSON if `--json` was given, and otherwise as the text returned by `format`.
+ */
 export const printResult = <T>(
   result: T,
   { json }: { readonly json?: true },

@@ -1,4 +1,6 @@
-/** Where the rows of measures go: to a file for each measure, or to standard output. */
+/**
+ * Writers for the result rows of `greenwave measures`: one file per measure, or standard output.
+ */
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MeasureRow } from '../../integrations/event-log/measures/compute-measures.ts';
@@ -9,11 +11,11 @@ import { csvHeader, csvLine, jsonLine, tableOf } from './row-text.ts';
 
 export interface RowOutlet {
   readonly write: (row: MeasureRow) => void;
-  /** After the last row. */
+  /** Finishes the output. Must be called after the last row. */
   readonly end: () => void;
 }
 
-/** A file for each measure, which has its header even if there are no rows. */
+/** Writes one file per measure. A CSV file gets its header even if the measure has no rows. */
 export const toFiles = (
   folder: string,
   measures: readonly MeasureInfo[],
@@ -37,7 +39,7 @@ export const toFiles = (
   };
 };
 
-/** Text is written in pieces of this many characters. */
+/** Number of characters that are buffered before they are written to the file. */
 const PIECE_LENGTH = 64 * 1024;
 
 class LineFile {
@@ -72,13 +74,16 @@ class LineFile {
 
 type Print = (line: string) => void;
 
-/** Each row names its measure. */
+/** Prints each row as a JSON line that includes the name of its measure. */
 export const toJsonLines = (print: Print): RowOutlet => ({
   write: ({ measure, values }) => print(jsonLine({ measure, ...values })),
   end: () => {},
 });
 
-/** One table, or several with their names above and an empty line between. */
+/**
+ * Prints the rows as CSV. With several measures, each table is preceded by its name, and tables are
+ * separated by a blank line.
+ */
 export const toCsv = (print: Print, measures: readonly MeasureInfo[]): RowOutlet => {
   const [only, ...others] = measures;
   let last: MeasureInfo | undefined;
@@ -100,7 +105,7 @@ export const toCsv = (print: Print, measures: readonly MeasureInfo[]): RowOutlet
   };
 };
 
-/** Tables for people, of which only the first rows are shown. */
+/** Prints human-readable tables, each limited to the first `rowsMax` rows. */
 export const toTables = (
   print: Print,
   measures: readonly MeasureInfo[],
@@ -124,7 +129,7 @@ export const toTables = (
         const more = count > rows.length ? `\n  and ${count - rows.length} more rows` : '';
         print(count === 0 ? `${title}: none\n` : `${title}\n${tableOf(measure, rows)}${more}\n`);
       }
-      if (isShortened) print('--csv, --json or --output give all rows.');
+      if (isShortened) print('Use --csv, --json or --output to get all rows.');
     },
   };
 };

@@ -1,18 +1,21 @@
-/** Rows of measures as text: for spreadsheets, for programs and for people. */
+/** Formats the result rows of `greenwave measures` as CSV, JSON or human-readable tables. */
 import Table from 'cli-table3';
 import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
 
-/** As the cabinet's clock showed it, without an offset to UTC. */
+/** Formats a timestamp in the cabinet's local time, without a UTC offset. */
 const timeText = (time: Date): string =>
   time
     .toISOString()
     .replace('T', ' ')
     .replace(/(\.000)?Z$/, '');
 
-/** Floats have 32 bits in Oregon's tables. Nine digits tell them apart. */
+/**
+ * Formats a number with nine significant digits, enough to distinguish the 32-bit floats in Oregon
+ * DOT's tables.
+ */
 const numberText = (value: number): string => `${Number(value.toPrecision(9))}`;
 
-/** What a spreadsheet would take for a formula. */
+/** Matches text that a spreadsheet would interpret as a formula (CSV injection). */
 const FORMULA = /^[=+@\t\r-]/;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
@@ -29,7 +32,7 @@ export const csvHeader = ({ columns }: MeasureInfo): string => columns.join(',')
 export const csvLine = ({ columns }: MeasureInfo, row: Row): string =>
   columns.map((column) => fieldText(row[column] ?? null)).join(',');
 
-/** Cabinets that have a number have it as a number, as in the logs. */
+/** Converts a value for JSON output. Numeric device ids become numbers, as in the event logs. */
 const jsonValue = (value: Value): Value => {
   if (value instanceof Date) return timeText(value).replace(' ', 'T');
   if (typeof value === 'number') return Number(numberText(value));

@@ -5,8 +5,8 @@ const BITS = [
   'manual control',
   'no communication',
   'failure',
-  'alarm of priority 2',
-  'alarm of priority 3',
+  'priority 2 alarm',
+  'priority 3 alarm',
   'in use',
   'dark',
   'not connected',
@@ -34,7 +34,7 @@ interface Item {
 
 const itemsText = (items: readonly Item[]): string =>
   items
-    // Whoever looks on need not learn the codes.
+    // Omit security codes from the output.
     .filter(({ n }) => !/securityCode/i.test(n))
     .map(({ code, n, value }, k) => {
       const name = code === items[k - 1]?.code ? n : `${code} ${n}`;

@@ -12,23 +12,22 @@ export const totalsText = (total: RunTotals): string => {
     `${total.runs} ${total.runs === 1 ? 'run' : 'runs'} of ${nodes} nodes`,
     `${hoursText(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
     `${total.leaderChanges} leader changes, ${total.crashes} crashes, ${total.wipes} lost disks`,
-    `${total.partitions} partitions, ${total.cuts} cuts`,
-    `${total.stalls} stalls, ${total.suspensions} hosts asleep`,
-    `${total.commits} commits, ${total.reads} leased reads`,
-    `${total.yields} nodes left their group for another, ${total.outbids} began a later life`,
+    `${total.partitions} partitions, ${total.cuts} link cuts`,
+    `${total.stalls} stalls, ${total.suspensions} host suspensions`,
+    `${total.commits} commits, ${total.reads} lease reads`,
+    `${total.yields} nodes merged into another cluster, ` +
+      `${total.outbids} restarted with a higher incarnation`,
     ...(total.intersectionHours > 0
       ? [
-          `${total.intersectionHours} hours of shared intersections: ${total.grants} grants, ` +
-            `${total.releases} releases, ${total.greens} greens lit`,
+          `${total.intersectionHours} intersection-hours of shared control: ${total.grants} grants, ` +
+            `${total.releases} releases, ${total.greens} greens shown`,
         ]
       : []),
   ].join('\n');
   const verdict =
     violations.length === 0
-      ? pc.green(
-          `no violation; settled ${total.settledSecondsMax} s after the last fault or sooner`,
-        )
-      : pc.red(`${violations.length} violations, of seeds ${total.failedSeeds.join(', ')}`);
+      ? pc.green(`no violations; converged within ${total.settledSecondsMax} s of the last fault`)
+      : pc.red(`${violations.length} violations; failed seeds: ${total.failedSeeds.join(', ')}`);
   return `${what}\n${verdict}`;
 };
 
@@ -43,7 +42,7 @@ export const cityTotalsText = ({
 }: CityTotals): string =>
   [
     `${districts} districts, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time`,
-    `${outages} outages of servers and links, ${gatewayStarts} starts of gateways`,
-    `${events} events at the centre, each once; ${gaps} gaps are named`,
+    `${outages} server and link outages, ${gatewayStarts} gateway starts`,
+    `${events} events delivered to the control centre exactly once; ${gaps} gaps reported`,
     ...problems.map((problem) => pc.red(problem)),
   ].join('\n');

@@ -36,7 +36,8 @@ export const formatSplit = (summary: ReturnType<typeof summariseSplit>, output: 
   return [
     `${table}`,
     ...(hidden > 0 ? [`and ${hidden} more`] : []),
-    `${Math.round(100 * lostCoupling)} % of the coupling between neighbours lies on borders`,
+    `${Math.round(100 * lostCoupling)} % of the coupling between ` +
+      'neighbouring intersections crosses district borders',
     `${city}: ${districts.length} districts of ${range} intersections, written to ${output}\n`,
   ].join('\n');
 };

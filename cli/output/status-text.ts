@@ -16,7 +16,10 @@ import { timeOfDay } from './journal-text.ts';
 import { ordersTable } from './orders-table.ts';
 import { timesToGreen } from './times-to-green.ts';
 
-/** `isRejected`: messages were rejected, and the warnings about them are printed separately. */
+/**
+ * Formats all sections of the status output. `isRejected` is true if messages were rejected; the
+ * caller prints those warnings.
+ */
 export const statusLines = (
   status: DistrictStatus,
   { district, isRejected }: { district: District; isRejected: boolean },
@@ -27,13 +30,18 @@ export const statusLines = (
   ...orderTable(status.orders, district),
 ];
 
-/** Rejected messages come from somebody, so their warnings say more than that nobody was heard. */
+/**
+ * Formats one table of nodes per cluster. The "no nodes found" message is omitted if messages were
+ * rejected, because the rejection warnings are more specific.
+ */
 const clusterTables = (
   { nodes, groups }: DistrictStatus,
   { isRejected, district: read }: { isRejected: boolean; district: District },
 ): string[] => {
   if (nodes.length === 0) {
-    return isRejected ? [] : ['Nobody was heard. Is a district up, on this interface?'];
+    return isRejected
+      ? []
+      : ['No nodes found. Check that a district is running on this interface.'];
   }
   const streets = streetsOf(read);
   const placeText = ({ intersection, district }: NodeStatus) =>
@@ -56,7 +64,8 @@ const clusterTables = (
           node.address ?? '?',
         ]);
       }
-      const title = group === '' ? 'Nodes without a group' : `Group ${group} of ${district ?? '?'}`;
+      const title =
+        group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
       return `${title}: ${view.length} nodes, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${contractText(one)}${table}`;
     })
     .join('\n\n');
@@ -70,12 +79,12 @@ const contractText = ({ contract, nextContract }: ClusterStatus) => {
       ? inForce.map(([digest, nodes]) => `${digest} (${nodes.join(', ')})`)
       : inForce.map(([digest]) => digest);
   const coming = Object.entries(nextContract).map(
-    ([digest, nodes]) => `; half-way to ${digest}, which ${nodes.length} nodes accept`,
+    ([digest, nodes]) => `; pending change to ${digest}, accepted by ${nodes.length} nodes`,
   );
   return result.length > 0 ? `contract ${result.join(', ')}${coming.join('')}\n` : '';
 };
 
-/** How long signals that wait have to wait, one row for each node. */
+/** Formats the predicted time to green of the waiting signal groups, with one row per node. */
 const forecastText = (forecasts: readonly NodeForecast[], district: District): string[] => {
   const streets = streetsOf(district);
   const rows = forecasts.flatMap(({ intersection, groups }) => {
@@ -85,19 +94,19 @@ const forecastText = (forecasts: readonly NodeForecast[], district: District): s
   return rows.length > 0 ? [`\nTime to green\n${rows.join('\n')}`] : [];
 };
 
-/** What is wrong now, one row for each thing; nothing while all is well. */
+/** Formats the active alarms as a table. Returns no lines if no alarm is active. */
 const alarmText = (alarms: readonly SharedAlarm[]): string[] => {
   if (alarms.length === 0) return [];
   const table = new Table({
-    head: ['alarm', 'about', 'since', 'reported by', 'seen to by', 'reason'],
+    head: ['alarm', 'about', 'since', 'reported by', 'acknowledged by', 'reason'],
     style: { head: [], border: [] },
   });
   for (const { alarm, about = '', sinceMs, nodes, by = '', reason = '' } of alarms) {
     const name = isUrgent(alarm) ? pc.red(alarm) : alarm;
     table.push([name, about, timeOfDay(sinceMs), nodes.join(', '), by, reason]);
   }
-  return [`\nStanding alarms\n${table}`];
+  return [`\nActive alarms\n${table}`];
 };
 
 const orderTable = (orders: readonly Order[], { timeZone }: District): string[] =>
-  orders.length === 0 ? [] : [`\nBy order\n${ordersTable(orders, timeZone)}`];
+  orders.length === 0 ? [] : [`\nActive overrides\n${ordersTable(orders, timeZone)}`];

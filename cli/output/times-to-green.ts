@@ -1,7 +1,10 @@
-/** Writes for people when the signals of an intersection turn green. */
+/** Formats the predicted times at which the signal groups of an intersection turn green. */
 import { changeText, type GroupForecast } from '../../protocol/signal-forecast.ts';
 
-/** The signal groups that wait, the first one first: `E-l W-l 9 s, S after 12 s, N about 24 s`. */
+/**
+ * Lists the signal groups that are waiting for green, earliest first: `E-l W-l 9 s, S after 12 s, N
+ * about 24 s`.
+ */
 export const timesToGreen = (groups: readonly GroupForecast[]): string => {
   const waiting = groups.flatMap(({ group, isGreen, greenStart }) => {
     if (isGreen || !greenStart) return [];

@@ -15,6 +15,8 @@ export const timetableText = (timetable: Timetable | undefined, { plans }: Distr
   for (const { id, hours } of timed) {
     table.push([hours.days?.join(',') ?? 'daily', `${hours.from} to ${hours.to}`, id]);
   }
-  const own = 'The hours in the district file count.';
-  return timed.length > 0 ? `${own}\n${table}` : `${own} No plan has any: the leader chooses.`;
+  const own = 'The hours in the district file apply.';
+  return timed.length > 0
+    ? `${own}\n${table}`
+    : `${own} No plan has scheduled hours, so the leader selects the plan.`;
 };

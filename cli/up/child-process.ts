@@ -1,4 +1,7 @@
-/** The child processes of `greenwave up`: their arguments, their standard error and their end. */
+/**
+ * Helpers for the child processes of `greenwave up`: arguments, capture of standard error, and
+ * shutdown.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -10,7 +13,7 @@ import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { isPageWanted } from '../../visualizer/server/page-server.ts';
 import { keyFileArguments } from '../options/options.ts';
 
-/** Options of `greenwave up` that its nodes get unchanged. */
+/** Options of `greenwave up` that are passed through to its nodes. */
 export interface NodeOptions extends KeyOptions {
   readonly interface: string;
   readonly ttl: number;
@@ -25,11 +28,11 @@ export interface NodeOptions extends KeyOptions {
 export interface Place {
   readonly file: string;
   readonly district: District;
-  /** The folder of all stores. */
+  /** Parent directory of the data directories of all nodes. */
   readonly data: string;
 }
 
-/** The arguments of `greenwave` for one node of the district. */
+/** Returns the `greenwave` arguments that start one node of the district. */
 export const nodeArguments = (node: string, where: Place, options: NodeOptions): string[] => {
   const { file, district, data } = where;
   const intersection = district.intersections.find((one) => nodesOf(one).includes(node));
@@ -48,7 +51,7 @@ export const nodeArguments = (node: string, where: Place, options: NodeOptions):
     '--lamps',
     cabinetSocket(district, intersection?.id ?? ''),
     ...(inspect === undefined ? [] : ['--inspect', inspect]),
-    // The page shows the contents of messages.
+    // The web UI needs message payloads.
     ...(contents === true || isPageWanted(options) ? ['--contents'] : []),
     ...keyFileArguments(options),
     ...(insecure ? ['--insecure'] : []),
@@ -56,11 +59,11 @@ export const nodeArguments = (node: string, where: Place, options: NodeOptions):
   ];
 };
 
-/** The folder for crash reports is passed on to every child. */
+/** Returns the arguments that pass the crash report directory on to a child process. */
 export const crashArguments = ({ crashes }: Pick<NodeOptions, 'crashes'>): string[] =>
   crashes === undefined ? [] : ['--crashes', crashes];
 
-/** The arguments of `greenwave` for the lamp driver of the whole district. */
+/** Returns the `greenwave` arguments that start the lamp driver for the whole district. */
 export const lampsArguments = ({ file, data }: Place, options: NodeOptions): string[] => [
   'lamps',
   file,
@@ -72,18 +75,19 @@ export const lampsArguments = ({ file, data }: Place, options: NodeOptions): str
 ];
 
 /**
- * The environment of nodes and lamp driver. Only an inspector may have a certificate, and reading a
- * company's list of authorities would be a quarter of each start.
+ * Returns the environment for the nodes and the lamp driver. Clears `NODE_EXTRA_CA_CERTS` unless an
+ * inspector is used: no other connection uses TLS, and loading a corporate CA bundle takes a
+ * quarter of the startup time.
  */
 export const childEnvironment = ({ inspect }: NodeOptions): NodeJS.ProcessEnv => ({
   ...supervisedEnvironment(),
   ...(inspect === undefined && { NODE_EXTRA_CA_CERTS: '' }),
 });
 
-/** How many lines of standard error are kept, to be shown when the process fails. */
+/** Number of standard error lines that are retained for display if the process fails. */
 const STDERR_LINES_MAX = 20;
 
-/** How a process ended. */
+/** The exit status of a child process, with the last lines of its standard error. */
 export interface Ended {
   readonly name: string;
   readonly code: number | null;
@@ -91,7 +95,10 @@ export interface Ended {
   readonly complaints: readonly string[];
 }
 
-/** The last lines of the process's standard error. The list grows as they arrive. */
+/**
+ * Captures the last lines of a child's standard error. The returned array is updated as lines
+ * arrive.
+ */
 export const stderrOf = ({ stderr }: ChildProcess): readonly string[] => {
   const complaints: string[] = [];
   if (stderr) {
@@ -103,7 +110,7 @@ export const stderrOf = ({ stderr }: ChildProcess): readonly string[] => {
   return complaints;
 };
 
-/** Asks the process to stop, and kills it when it does not within the limit. */
+/** Sends SIGTERM to the child, and SIGKILL if it has not exited within `timeoutMs`. */
 export const stopChild = (child: ChildProcess | undefined, limitMs: number): Promise<void> =>
   new Promise((resolve) => {
     if (!child) return resolve();
@@ -115,9 +122,10 @@ export const stopChild = (child: ChildProcess | undefined, limitMs: number): Pro
     child.kill('SIGTERM');
   });
 
-/** Stops all children when this process exits by itself, also at a second Ctrl-C. */
+/** Sends SIGTERM to all children when this process exits, including after a second Ctrl-C. */
 export const stopWithParent = (children: ReadonlyMap<string, ChildProcess>): void => {
-  // Before other listeners, because one of them ends this process at once (`program.ts`).
+  // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
+  // immediately.
   process.prependOnceListener('exit', () => {
     for (const child of children.values()) child.kill('SIGTERM');
   });

@@ -1,12 +1,14 @@
 /**
- * Faults that the page causes in the network of a live district, and in the clocks of its hosts.
- * The controller keeps them and sends them to each node process over Node's channel between parent
- * and child. The node applies them in a transport around its real one (`transport/faulty.ts`). Only
- * the nodes of the district are affected: an operator's command still reaches every node.
+ * Injects network faults and clock drift, as requested in the web UI, into a live district.
  *
- * Not taken: `nft` and `tc`, which need root and affect everybody on the interface (the tests in
- * `test/network` use them, on hosts of their own); a port for faults, which anybody on the network
- * could reach.
+ * The controller holds the active faults and sends them to each node process over the Node.js IPC
+ * channel. The node applies them in a wrapper around its real transport (`transport/faulty.ts`).
+ * Only traffic between the district's nodes is affected: operator commands still reach every node.
+ *
+ * Rejected alternatives:
+ * - `nft` and `tc` require root and affect all users of the interface. The tests in `test/network`
+ *   use them on dedicated hosts.
+ * - A fault injection port would be reachable by anyone on the network.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -24,21 +26,21 @@ export const isNetworkAction = (action: Action): action is NetworkAction =>
   (NETWORK_ACTIONS as readonly ActionKind[]).includes(action.kind);
 
 export interface FaultControllerOptions {
-  /** The ids of all nodes, whether they run or not. */
+  /** The ids of all nodes, including those that are not running. */
   readonly nodes: readonly string[];
   readonly running: (node: string) => ChildProcess | undefined;
-  /** Receives the journal's lines about faults. */
+  /** Called with a journal line for each fault that is injected or removed. */
   readonly tell: (line: JournalLine) => void;
 }
 
-/** The same key for both directions. */
+/** Returns a key that identifies the link between two nodes in either direction. */
 const linkOf = (a: string, b: string): string => JSON.stringify([a, b].sort());
 
 export class FaultController {
   readonly #options: FaultControllerOptions;
   readonly #addresses = new Map<string, Address>();
   readonly #cuts = new Set<string>();
-  /** In milliseconds. */
+  /** Added delay per link, in milliseconds. */
   readonly #slow = new Map<string, number>();
   readonly #drifts = new Map<string, number>();
   #sides: readonly (readonly string[])[] = [];
@@ -48,13 +50,15 @@ export class FaultController {
     this.#options = options;
   }
 
-  /** A node's process was started. It gets its faults at once, before it opens its sockets. */
+  /**
+   * Sends the active faults to a node process that has just started, before it opens its sockets.
+   */
   started(node: string): void {
     this.#addresses.delete(node);
     this.#send(node);
   }
 
-  /** Reads from a node's journal where it listens. After a restart this may be another port. */
+  /** Records a node's listening address from its journal. The port may change after a restart. */
   hear(line: JournalLine): void {
     if (line.kind !== 'fact' || line.event.type !== 'wire.opened') return;
     const { host, port } = line.event;
@@ -62,7 +66,7 @@ export class FaultController {
     this.#sendAll();
   }
 
-  /** Causes the fault, or throws an error that says why not. */
+  /** Injects or removes a fault. Throws if the action refers to invalid nodes. */
   act(action: NetworkAction): void {
     this.#demandNodes(action);
     for (const message of this.#do(action)) {
@@ -71,7 +75,7 @@ export class FaultController {
     this.#sendAll();
   }
 
-  /** Returns the texts for the journal. */
+  /** Updates the active faults and returns the messages for the journal. */
   #do(action: NetworkAction): string[] {
     switch (action.kind) {
       case 'cut':
@@ -97,7 +101,8 @@ export class FaultController {
         return [faultNotes.heal()];
       case 'weather': {
         const { lossRatio, latencyMsMax } = action;
-        // Real networks have one millisecond anyway, so it means no delay.
+        // Treat a latency of up to 1 ms as no added delay, because real networks already have that
+        // much.
         this.#weather = { lossRatio, latencyMsMax: latencyMsMax > 1 ? latencyMsMax : 0 };
         return [faultNotes.weather({ lossRatio, latencyMsMax })];
       }
@@ -114,9 +119,12 @@ export class FaultController {
       ...('sides' in action ? action.sides.flat() : []),
     ];
     const strange = named.filter((node) => !this.#options.nodes.includes(node));
-    if (strange.length > 0) throw new Error(`no node ${strange.join(', ')} was started here`);
-    if ('from' in action && action.from === action.to) throw new Error('a link needs two nodes');
-    if (new Set(named).size < named.length) throw new Error('a node is on one side only');
+    if (strange.length > 0)
+      throw new Error(`node ${strange.join(', ')} is not managed by this process`);
+    if ('from' in action && action.from === action.to)
+      throw new Error('a link requires two different nodes');
+    if (new Set(named).size < named.length)
+      throw new Error('a node cannot be on more than one side of a partition');
   }
 
   #sendAll(): void {
@@ -125,7 +133,7 @@ export class FaultController {
 
   #send(node: string): void {
     const child = this.#options.running(node);
-    // A node that has just ended gets its faults when it is started again.
+    // Ignore send errors: a node that has just exited receives its faults when it restarts.
     if (child?.connected) child.send(this.#wordFor(node), () => {});
   }
 

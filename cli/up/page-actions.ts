@@ -1,7 +1,7 @@
 /**
- * What the page may do to the district of `greenwave up`: signals to its processes, faults in their
- * transports, and what any operator may ask of the district. The lamp driver's process cannot be
- * chosen, because it is the last safeguard.
+ * The actions that the web UI can perform on the district of `greenwave up`: sending signals to
+ * node processes, injecting network faults, and issuing operator commands. The lamp driver process
+ * cannot be targeted, because it is the last safeguard.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { Stop } from '../../protocol/cluster/route.ts';
@@ -14,21 +14,21 @@ export const PROCESS_ACTIONS: readonly ActionKind[] = [
 ];
 
 export interface Supervised {
-  /** The ids of all nodes, whether they run or not. */
+  /** The ids of all nodes, including those that are not running. */
   readonly nodes: ReadonlySet<string>;
-  /** The node's process, if it runs. */
+  /** Returns the node's process, or undefined if it is not running. */
   readonly running: (node: string) => ChildProcess | undefined;
   readonly start: (node: string) => void;
-  /** Reports in the journal that a process was stopped or continued. */
+  /** Records in the journal that a process was paused (SIGSTOP) or resumed (SIGCONT). */
   readonly say: (node: string, standing: 'stopped' | 'continued') => void;
-  /** Calls green along a route; throws when the district rejects it. */
+  /** Preempts the intersections along a route. Rejects if the district rejects the call. */
   readonly preempt: (route: readonly Stop[], forS: number) => Promise<void>;
   readonly network: FaultController;
-  /** Changes the traffic demand, where that is possible. */
+  /** Sets the traffic demand. Undefined if the traffic source does not support this. */
   readonly demand: ((perHour: number) => void) | undefined;
 }
 
-/** Returns a function that performs an action, or throws an error that says why not. */
+/** Creates the handler for web UI actions. The handler throws if an action cannot be performed. */
 export const processActions = ({
   nodes,
   running,
@@ -39,7 +39,7 @@ export const processActions = ({
   demand,
 }: Supervised) => {
   const signal = (child: ChildProcess, name: NodeJS.Signals) => {
-    if (!child.kill(name)) throw new Error('the process has just ended');
+    if (!child.kill(name)) throw new Error('the process has already exited');
   };
   return (action: Action): void | Promise<void> => {
     if (isNetworkAction(action)) return network.act(action);
@@ -48,16 +48,16 @@ export const processActions = ({
       demand(action.perHour);
       return;
     }
-    if (!('node' in action)) throw new Error(`${action.kind} cannot be done to real processes`);
+    if (!('node' in action)) throw new Error(`${action.kind} is not supported for real processes`);
     const { node } = action;
-    if (!nodes.has(node)) throw new Error(`no node ${node} was started here`);
+    if (!nodes.has(node)) throw new Error(`node ${node} is not managed by this process`);
     const child = running(node);
     if (action.kind === 'restart') {
-      if (child) throw new Error(`${node} runs`);
+      if (child) throw new Error(`${node} is already running`);
       start(node);
       return;
     }
-    if (!child) throw new Error(`${node} does not run`);
+    if (!child) throw new Error(`${node} is not running`);
     switch (action.kind) {
       case 'kill':
         signal(child, 'SIGKILL');
@@ -69,7 +69,7 @@ export const processActions = ({
         signal(child, 'SIGSTOP');
         say(node, 'stopped');
         const goOn = () => {
-          // The process may have been killed and restarted meanwhile.
+          // The process may have been killed and restarted during the stall.
           if (running(node) !== child || !child.kill('SIGCONT')) return;
           say(node, 'continued');
         };

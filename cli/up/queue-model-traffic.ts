@@ -1,7 +1,7 @@
 /**
- * Simulated traffic beside a live district: the queue model in real time, on the monotonic clock.
- * It follows the lamps that the lamp driver reports, and nodes read its sensors at a socket, as
- * they would read real ones.
+ * Simulates traffic for a live district by running the queue model in real time, on the monotonic
+ * clock. Vehicles obey the lamp states that the lamp driver reports. Nodes read the simulated
+ * sensors from a socket, as they would read real sensors.
  */
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -11,13 +11,13 @@ import { random } from '../../simulation/district/random.ts';
 import { DistrictTraffic, stamped } from '../../simulation/traffic/district-traffic.ts';
 import type { TrafficSource } from './traffic-source.ts';
 
-/** How often the model checks whether a second has passed. In milliseconds. */
+/** Interval at which the model checks whether its next one-second step is due. */
 const LOOK_MS = 100;
 
 export interface QueueModelTrafficOptions {
   readonly district: District;
   readonly seed: number;
-  /** Vehicles an hour. Without it, the district's ordinary traffic. */
+  /** Traffic demand in vehicles per hour. Defaults to the district's normal demand. */
   readonly demand?: number | undefined;
   readonly tell: (line: JournalLine) => void;
 }

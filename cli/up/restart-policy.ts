@@ -1,51 +1,52 @@
 /**
- * Restarts crashed nodes of `greenwave up`: after ever longer waits while they keep crashing, not
- * all at the same moment, and without ever giving up. A node that somebody ended on purpose stays
- * down, unless `--restart` is given.
+ * Restarts crashed nodes of `greenwave up`, with exponential backoff and jitter and without a retry
+ * limit. A node that was stopped deliberately is not restarted unless `--restart` is given.
  */
 import { Option } from 'commander';
 import { seconds } from '../options/options.ts';
 import type { Ended } from './child-process.ts';
 
-/** The wait after the first crash. It doubles with each further one. In milliseconds. */
+/** Restart delay after the first crash. The delay doubles with each consecutive crash. */
 const FIRST_MS = 500;
-/** The longest wait. In milliseconds. */
+/** Maximum restart delay. */
 const MOST_MS = 30_000;
-/** After running for so long, a node starts again with the shortest wait. In milliseconds. */
+/** The backoff is reset once a node has run for this long. */
 const STEADY_MS = 60_000;
 
-/** Signals by which operators and the page end a process. */
+/** Signals that operators and the web UI use to stop a process deliberately. */
 const ON_PURPOSE: readonly (NodeJS.Signals | null)[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 /**
- * Exit codes for an operator's mistake and for a second node with the same id: a restart would end
- * the same way.
+ * Exit codes for a usage error and for a duplicate node id. A restart would fail in the same way.
  */
 const IN_VAIN = [2, 3];
 
 /**
- * Seconds until any node that ended is restarted. False: nodes are not restarted. Undefined: only
- * crashed ones are.
+ * Restart mode. A number restarts every exited node after that many seconds, `false` disables
+ * restarts, and `undefined` restarts only crashed nodes.
  */
 export type RestartAfter = number | false | undefined;
 
 export const restartOptions = (): readonly [Option, Option] => [
   new Option(
     '--restart <seconds>',
-    'start a node again so long after it died, also when it was killed (default: soon after a crash, later after each that follows)',
+    'restart a node this long after it exits, even if it was killed ' +
+      '(default: restart only after a crash, with exponential backoff)',
   ).argParser(seconds),
-  new Option('--no-restart', 'leave a node that crashed as it is'),
+  new Option('--no-restart', 'do not restart crashed nodes'),
 ];
 
 export interface RestartPolicyOptions {
   readonly after: RestartAfter;
   readonly start: (node: string) => void;
-  /** At least 0, less than 1. */
+  /** Returns a random number in the range [0, 1). */
   readonly random: () => number;
   readonly now: () => number;
   readonly later: (act: () => void, ms: number) => void;
 }
 
-/** The host's clock and timers. A pending restart does not keep this process alive. */
+/**
+ * The host's random source, clock and timers. A pending restart does not keep this process alive.
+ */
 export const hostTimers: Pick<RestartPolicyOptions, 'random' | 'now' | 'later'> = {
   random: Math.random,
   now: () => performance.now(),
@@ -55,7 +56,7 @@ export const hostTimers: Pick<RestartPolicyOptions, 'random' | 'now' | 'later'> 
 export class RestartPolicy {
   readonly #options: RestartPolicyOptions;
   readonly #startedMs = new Map<string, number>();
-  /** How often each node has crashed without running steadily in between. */
+  /** Number of consecutive crashes per node since its last stable run. */
   readonly #crashes = new Map<string, number>();
   #isOver = false;
 
@@ -68,7 +69,8 @@ export class RestartPolicy {
   }
 
   /**
-   * Schedules the restart of a node that ended, if there is to be one, and returns a text about it.
+   * Schedules the restart of an exited node and returns a message for the log. Returns undefined if
+   * the node will not be restarted.
    */
   ended(end: Ended): string | undefined {
     const waitMs = this.#isOver ? undefined : this.#waitMs(end);
@@ -77,10 +79,10 @@ export class RestartPolicy {
       if (!this.#isOver) this.#options.start(end.name);
     };
     this.#options.later(start, waitMs);
-    return `it is started again in ${(waitMs / 1000).toFixed(1)} s`;
+    return `restarting in ${(waitMs / 1000).toFixed(1)} s`;
   }
 
-  /** Nothing is restarted any more. */
+  /** Disables all further restarts, including pending ones. */
   stop(): void {
     this.#isOver = true;
   }
@@ -93,7 +95,7 @@ export class RestartPolicy {
     const ranMs = now() - (this.#startedMs.get(name) ?? 0);
     const crashes = (ranMs >= STEADY_MS ? 0 : (this.#crashes.get(name) ?? 0)) + 1;
     this.#crashes.set(name, crashes);
-    // Half of the wait is random, so that nodes that crashed together do not restart together.
+    // Apply up to 50 % jitter, so that nodes that crashed together do not restart together.
     return Math.min(MOST_MS, FIRST_MS * 2 ** (crashes - 1)) * (1 - random() / 2);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The gateway to a control room that `greenwave up --supervisor` starts beside the district. It only
- * reads: whoever wants to let a control room command starts `greenwave rsmp` with its options.
+ * Runs the RSMP gateway that `greenwave up --supervisor` starts alongside the district. This
+ * gateway is read-only. To accept commands from a supervisor, run `greenwave rsmp` separately.
  */
 import type { ChildProcess } from 'node:child_process';
 import { startGreenwave } from '../../runtime/io/process-io.ts';
@@ -9,12 +9,15 @@ import { keyFileArguments } from '../options/options.ts';
 import type { SocketAddress } from '../options/rsmp-options.ts';
 import { type NodeOptions, type Place, stderrOf, stopChild } from './child-process.ts';
 
-/** How long a gateway that ended stays away. It connects again by itself while it runs. */
+/**
+ * Delay before restarting a gateway process that has exited. A running gateway reconnects by
+ * itself.
+ */
 const AGAIN_MS = 10_000;
 const STOP_MS_MAX = 4_000;
 
 export interface GatewayOptions extends Pick<NodeOptions, 'interface' | 'keyFile' | 'insecure'> {
-  /** Where the control room listens. */
+  /** Address of the RSMP supervisor. */
   readonly supervisor: SocketAddress;
 }
 
@@ -39,7 +42,10 @@ export class RsmpGateway {
   #again: NodeJS.Timeout | undefined;
   #isStopping = false;
 
-  /** `tell` hears why it ended; the district goes on. */
+  /**
+   * Starts the gateway process. `onExit` is called with the reason whenever it exits unexpectedly;
+   * the district keeps running.
+   */
   constructor(
     { file }: Pick<Place, 'file'>,
     options: GatewayOptions,
@@ -60,7 +66,7 @@ export class RsmpGateway {
     child.on('close', () => {
       this.#child = undefined;
       if (this.#isStopping) return;
-      this.#tell(['the gateway to the control room ended', ...complaints].join('\n  '));
+      this.#tell(['the RSMP gateway exited', ...complaints].join('\n  '));
       this.#again = setTimeout(() => this.#start(), AGAIN_MS);
     });
   }

@@ -1,11 +1,15 @@
 /**
- * SUMO traffic beside a live district, in real time. The supervisor is SUMO's only client. It sets
- * the signals in SUMO to what the lamp driver reports, and sends sensor readings to the nodes'
- * sensor sockets. So a node that dies affects nothing in SUMO but its own lamps.
+ * Simulates traffic for a live district by running SUMO in real time.
  *
- * Not taken: nodes that use TraCI themselves, because a killed one would end SUMO for all and a
- * silent one would stop it; a process of its own for the client, which would need supervision too,
- * and whose end would end the run all the same.
+ * The `greenwave up` process is SUMO's only client. It sets the signals in SUMO to the states that
+ * the lamp driver reports, and sends sensor readings to the nodes' sensor sockets. A node failure
+ * therefore affects only that node's own lamps in SUMO.
+ *
+ * Rejected alternatives:
+ * - Nodes as TraCI clients: killing one node would terminate SUMO, and an unresponsive node would
+ *   block it.
+ * - A separate client process: it would also need supervision, and its failure would still end the
+ *   run.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -41,8 +45,9 @@ interface Options {
 }
 
 /**
- * Prepares a scenario. `named` is a district file made from the scenario's network; without it, one
- * is made. Rejects with an `OperatorError`.
+ * Loads a SUMO scenario and its district. `districtFile` must have been imported from the
+ * scenario's network; if it is undefined, a temporary one is generated. Rejects with an
+ * `OperatorError`.
  */
 export const setUpSumo = async (
   sumocfg: string,
@@ -50,7 +55,7 @@ export const setUpSumo = async (
   { seed, sense = 'vehicles', gui, reach }: Options,
 ): Promise<DistrictSetup> => {
   const scenario = await asOperatorError(async () => {
-    // A missing SUMO is reported before any file is written.
+    // Check that SUMO is installed before writing any file.
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
     return readScenario(sumocfg, { reach });
   });
@@ -60,10 +65,14 @@ export const setUpSumo = async (
   return { file, district, traffic: (heard) => new SumoTraffic({ ...how, ...heard }) };
 };
 
-/** The file exists for as long as this process, which may end at any time. */
+/**
+ * Imports the scenario's network into a temporary district file and returns its path. The file is
+ * deleted when this process exits.
+ */
 const written = ({ file, roads }: SumoScenario): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-sumo-'));
-  // Before other listeners, because one of them ends this process at once (`program.ts`).
+  // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
+  // immediately.
   process.prependOnceListener('exit', () => rmSync(folder, { recursive: true, force: true }));
   const name = basename(file, '.sumocfg').replaceAll(/\s/g, '-');
   const path = join(folder, `${name}.json`);
@@ -80,11 +89,11 @@ export interface SumoTrafficOptions extends TrafficListener {
 }
 
 /**
- * After a longer gap (the host slept, or was too slow) the simulation goes on from the present. In
- * milliseconds.
+ * Maximum lag behind real time. After a longer gap (a suspended or overloaded host), the simulation
+ * resumes without catching up.
  */
 const GAP_MS_MAX = 10_000;
-/** A slower vehicle counts as standing. */
+/** A vehicle below this speed counts as stopped. */
 const STANDING_MPS = 0.5;
 
 export class SumoTraffic implements TrafficSource {
@@ -107,7 +116,7 @@ export class SumoTraffic implements TrafficSource {
     );
   }
 
-  /** Starts SUMO, which waits for the first step. Rejects with an `OperatorError`. */
+  /** Starts SUMO, which then waits for the first step. Rejects with an `OperatorError`. */
   async open(): Promise<void> {
     const { scenario, district, sensing, seed, gui } = this.#options;
     await this.#doors.open();
@@ -146,7 +155,8 @@ export class SumoTraffic implements TrafficSource {
     this.#doors.close();
     await this.#driving;
     await this.#street?.close();
-    // SUMO writes the file when it ends. After a kill the file may be missing or incomplete.
+    // SUMO writes the trip file when it exits, so the file may be missing or incomplete if SUMO was
+    // killed.
     this.#trips = await this.#results?.read().catch(() => undefined);
     await rm(this.#folder, { recursive: true, force: true });
   }
@@ -157,7 +167,9 @@ export class SumoTraffic implements TrafficSource {
     return { by: 'SUMO', perHour: this.#perHour, ...this.#counts, outside, meanDelayS };
   }
 
-  /** SUMO shows during a step what the lamps show in the middle of it, as in `drive-run.ts`. */
+  /**
+   * Steps SUMO in real time. Each step uses the lamp states at its midpoint, as in `drive-run.ts`.
+   */
   async #drive(street: RunningScenario): Promise<void> {
     const stepMs = street.stepS * 1000;
     const { endS } = this.#options.scenario;
@@ -176,7 +188,7 @@ export class SumoTraffic implements TrafficSource {
     } catch (error) {
       if (this.#isEnding) return;
       const why = error instanceof Error ? error.message : String(error);
-      this.#options.over(`SUMO is gone: ${why}`);
+      this.#options.over(`lost the connection to SUMO: ${why}`);
     }
   }
 
@@ -195,7 +207,7 @@ export class SumoTraffic implements TrafficSource {
     return { came: this.#came, left: this.#left, inside: Math.max(0, this.#came - this.#left) };
   }
 
-  /** As measured so far. */
+  /** The demand measured so far, in vehicles per hour. */
   get #perHour(): number {
     return Math.round((this.#came * 3600) / Math.max(1, this.#drivenS));
   }
@@ -206,7 +218,7 @@ const until = async (atMs: number): Promise<void> => {
   if (ms > 0) await wait(ms);
 };
 
-/** How many standing vehicles the sensors report. */
+/** Counts the stopped vehicles that the sensors report. */
 const standingIn = (readings: Readings): number =>
   [...readings.values()].flat().reduce((sum, reading) => sum + standing(reading), 0);
 

@@ -1,6 +1,6 @@
 /**
- * Runs a district for `greenwave up`: starts its processes, reads their journals, shows them,
- * restarts crashed nodes, and at the end stops all processes, the lamp driver last.
+ * Process supervisor for `greenwave up`. Starts the district's processes, reads and displays their
+ * journals, restarts crashed nodes, and finally stops all processes, the lamp driver last.
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -36,23 +36,29 @@ import { summaryLine, TerminalState } from './terminal-state.ts';
 import { createTerminalView } from './terminal-view.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
-/** How long a node may take to stop before it is killed. */
+/** Time that a node has to shut down before it is killed. */
 const NODE_STOP_MS_MAX = 4000;
-/** The same for the lamp driver, beyond the time that it needs to end its greens. */
+/**
+ * Time that the lamp driver has to shut down before it is killed, in addition to the time needed to
+ * end its greens.
+ */
 const LAMPS_STOP_LATE_MS_MAX = 15_000;
 
-/** How many nodes load while the lamp driver starts. More would make it miss its own time limits. */
+/**
+ * Maximum number of nodes that start concurrently with the lamp driver. With more, the CPU load
+ * would make the driver miss its deadlines.
+ */
 const EARLY_NODES_MAX = 3 * availableParallelism();
 
 export interface UpOptions extends NodeOptions {
   readonly for?: number;
   readonly data?: string;
   readonly restart?: RestartAfter;
-  /** Where a control room listens that speaks RSMP. */
+  /** Address of an RSMP supervisor to connect to. */
   readonly supervisor?: GatewayOptions['supervisor'];
 }
 
-/** What is run: a district, its file, and its traffic. */
+/** The district to run, with its file path and a factory for its traffic source. */
 export interface DistrictSetup {
   readonly file: string;
   readonly district: District;
@@ -107,7 +113,7 @@ export class Supervisor {
       start,
       say: (node, standing) => this.#say(node, { standing }),
       preempt: async (route, forS) => {
-        // It brings all machines of a node with it, so it is loaded when somebody asks.
+        // Imported on demand, because the preemption module loads all of a node's machines.
         const { preemptRoute } = await import('../../runtime/operator/preemption.ts');
         return preemptRoute(district, options, { route, forS });
       },
@@ -119,7 +125,10 @@ export class Supervisor {
     this.#data = options.data ?? mkdtempSync(join(tmpdir(), 'greenwave-'));
   }
 
-  /** Resolves with the exit code: 0 only when everything ran and no unsafe lamps were shown. */
+  /**
+   * Runs the district and resolves with the exit code: 0 only if lamps were lit and no safety
+   * violation occurred.
+   */
   async run(): Promise<number> {
     const stopped = new Promise<void>((resolve) => {
       this.#stop = resolve;
@@ -133,7 +142,7 @@ export class Supervisor {
     try {
       await this.#traffic?.open();
     } catch (error) {
-      // An open page server would keep this process running.
+      // Close the web UI server, which would otherwise keep this process alive.
       server?.close();
       throw error;
     }
@@ -182,7 +191,7 @@ export class Supervisor {
     child.on('close', (code, signal) => this.#ended({ name, code, signal, complaints }));
   }
 
-  /** Reports in the journal what happened to a node's process. */
+  /** Records a status change of a node's process in the journal. */
   #say(node: string, what: Pick<ProcessLine, 'standing' | 'pid' | 'how'>): void {
     const line: JournalLine = { t: Date.now(), node, kind: 'process', ...what };
     if (this.#options.json) this.#print(JSON.stringify(line));
@@ -195,12 +204,13 @@ export class Supervisor {
     try {
       line = JSON.parse(text) as JournalLine;
     } catch {
-      return; // The process died while it wrote the line.
+      return; // The process died in the middle of the line.
     }
     this.#see(line);
     this.#traffic?.hear(line);
     this.#network.hear(line);
-    // Nodes load beside the lamp driver and wait for it: they would report their lamps as lost.
+    // Nodes load in parallel with the lamp driver, but are held until it is ready. Otherwise they
+    // would report a lost connection to the driver.
     if (line.kind === 'lamps' && !this.#hasLamps) {
       this.#hasLamps = true;
       this.#traffic?.begin();
@@ -220,25 +230,26 @@ export class Supervisor {
     const { name, code, signal, complaints } = end;
     this.#children.delete(name);
     if (this.#isStopping) return;
-    const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`;
+    const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
     const again = name === 'lamps' ? undefined : this.#revival.ended(end);
     const what = again === undefined ? how : `${how}; ${again}`;
     const message = [`${name} ${what}`, ...complaints].join('\n  ');
     this.#complain(name, message);
     if (name !== 'lamps') return void this.#say(name, { standing: 'ended', how: what });
-    // A district without lamps cannot run, and only the operator can repair that.
+    // End the run: a district cannot operate without its lamp driver, and only an operator can fix
+    // the failure.
     this.#over(message);
   }
 
   #complain(name: string, message: string): void {
     const line: JournalLine = { t: Date.now(), node: name, kind: 'error', message };
     if (this.#options.json) this.#print(JSON.stringify(line));
-    // What ends the run is printed at its end.
+    // A lamp driver failure ends the run and is printed then, so do not show it twice.
     if (name !== 'lamps') this.#screen.tell(line);
     this.#stream.tell(line);
   }
 
-  /** Ends the run, with a failure if there is one. */
+  /** Ends the run. If `failure` is given, the run fails with that message. */
   #over(failure?: string): void {
     if (this.#isStopping) return;
     this.#failure ??= failure;

@@ -1,7 +1,7 @@
 /**
- * What the terminal shows of a district that `greenwave up` runs: its state, and the counts and
- * safety findings of the summary. The state comes from the same reducer as the page's
- * (`journal-model/`).
+ * The state behind the terminal view of `greenwave up`: the district's current state, and the
+ * counters and safety violations for the summary. The state is computed by the same reducer as in
+ * the web UI (`journal-model/`).
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -34,24 +34,24 @@ export interface Summary {
   readonly unsafe: readonly Unsafe[];
 }
 
-/** The result of the traffic, where there was any. */
+/** Statistics of the simulated traffic, for the summary of a run. */
 export interface TrafficSummary {
-  /** What simulated it. */
+  /** Name of the traffic simulator. */
   readonly by: string;
   readonly perHour: number;
   readonly came: number;
   readonly left: number;
   readonly inside: number;
   readonly outside: number;
-  /** Of the vehicles that left; null when none has. In seconds. */
+  /** Mean delay in seconds of the vehicles that have left the network, or null if none has left. */
   readonly meanDelayS: number | null;
 }
 
 export class TerminalState {
   readonly district: District;
   /**
-   * The last traffic line. The district's view has traffic figures only where a journal describes
-   * the roads, which SUMO's traffic does not.
+   * The most recent traffic line. It is stored separately because the district view has traffic
+   * statistics only if the journal describes the roads, which is not the case with SUMO.
    */
   traffic: TrafficTold | undefined;
   readonly #view: DistrictView;
@@ -70,7 +70,10 @@ export class TerminalState {
     this.#view = emptyView(district.name, streetsOf(district));
   }
 
-  /** The nodes of the district file, which run here. Others may have joined them. */
+  /**
+   * The nodes in the district file, which run on this machine. Excludes other nodes that joined the
+   * cluster.
+   */
   get nodes(): NodeView[] {
     return this.district.intersections
       .flatMap(nodesOf)
@@ -95,7 +98,7 @@ export class TerminalState {
         this.#refused += 1;
         return;
       case 'error':
-        // Faults that somebody caused on purpose are noted as errors of `city`.
+        // Injected faults are logged as errors of the pseudo-node `city` and are not counted.
         if (line.node !== 'city') this.#errors += 1;
         return;
       case 'traffic':
@@ -104,7 +107,9 @@ export class TerminalState {
     }
   }
 
-  /** Whether all running nodes have each other in view and follow one leader. */
+  /**
+   * True if all running nodes have each other in their membership views and follow the same leader.
+   */
   isWhole(): boolean {
     const running = this.nodes.filter(isRunning);
     const [first] = running;
@@ -146,11 +151,11 @@ export class TerminalState {
   }
 }
 
-/** Whether the node has a process, even a stopped one. */
+/** True if the node's process exists, even if it is paused. */
 export const isRunning = ({ standing }: NodeView): boolean =>
   standing === 'up' || standing === 'stalled';
 
-/** The last line of the journal of `greenwave up`. */
+/** Formats the summary that ends the journal of `greenwave up`. */
 export const summaryLine = ({ unsafe, ...summary }: Summary): string => {
   const common = { t: Date.now(), node: 'up', kind: 'summary' };
   return JSON.stringify({ ...common, ...summary, unsafe: unsafe.length, findings: unsafe });

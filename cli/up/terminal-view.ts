@@ -1,6 +1,6 @@
 /**
- * The terminal's view of a running district: a table that is redrawn in place, or plain lines where
- * the output is no terminal.
+ * Terminal view of a running district: a table that is redrawn in place, or plain log lines if the
+ * output is not a terminal.
  */
 import Table from 'cli-table3';
 import type { createLogUpdate } from 'log-update';
@@ -19,15 +19,18 @@ import {
 
 const REDRAW_MS = 200;
 const RECENT_LINES = 8;
-/** The same text is not printed again within this time. In milliseconds. */
+/** Identical messages within this time window are printed only once. */
 const REPEATED_MS = 3000;
-/** How often plain output has a line about traffic. In milliseconds. */
+/** Interval between traffic lines in plain output. */
 const TRAFFIC_MS = 30_000;
 
-/** Whether two lines are further apart than `ms`. The time of day may have been set back since. */
+/**
+ * True if two timestamps are more than `ms` apart. Uses the absolute difference, because the wall
+ * clock may have been set back.
+ */
 const isApart = (t: number, other: number, ms: number) => Math.abs(t - other) > ms;
 
-/** A shape as well as a colour, for readers who cannot tell the colours apart. */
+/** Symbol for each lamp state. The shapes differ as well as the colours, for colour-blind users. */
 const HEADS: Record<Lamp, string> = {
   red: pc.red('■'),
   redAmber: pc.yellow('◪'),
@@ -47,7 +50,7 @@ type Told = Summary & { readonly traffic?: TrafficSummary };
 
 export interface TerminalView {
   tell(line: JournalLine): void;
-  /** Shows what the program itself is doing. */
+  /** Shows a status message from `greenwave up` itself. */
   note(text: string): void;
   summary(summary: Told): string;
   close(): Promise<void> | void;
@@ -61,7 +64,7 @@ export const createTerminalView = (
   return process.stdout.isTTY ? liveScreen(state) : plainScreen(state, print);
 };
 
-/** Prints what happens line by line, but not every change of lamps. */
+/** Creates a view that prints events line by line, omitting individual lamp changes. */
 const plainScreen = (state: TerminalState, print: (line: string) => void): TerminalView => {
   const lineText = teller();
   let wasWhole = false;
@@ -88,15 +91,20 @@ const liveScreen = (state: TerminalState): TerminalView => {
   const screen = new Screen();
   let draw: ReturnType<typeof createLogUpdate> | undefined;
   let loading: Promise<void> | undefined;
-  /** It takes as long as the start of a node, so it waits until there is something to show. */
+  /**
+   * Imports `log-update` lazily, once there is something to show, because the import takes as long
+   * as starting a node.
+   */
   const load = async () => {
-    // It would show and hide the cursor by itself, and wait for the terminal to do so.
+    // Without `showCursor`, `log-update` would hide and show the cursor itself, using blocking
+    // writes to the terminal.
     draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
     redraw();
   };
   const showCursor = () => void screen.write('\u001B[?25h');
   screen.write('\u001B[?25l');
-  // Before other listeners, because one of them ends this process at once (`program.ts`).
+  // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
+  // immediately.
   process.prependOnceListener('exit', showCursor);
   const recent: string[] = [];
   const lineText = teller();
@@ -127,12 +135,13 @@ const liveScreen = (state: TerminalState): TerminalView => {
   };
 };
 
-/** Facts that an operator does not need line by line. */
+/** Routine events that are not printed as individual lines. */
 const UNTOLD = new Set(['phases.changed', 'membership.joined', 'wire.opened', 'genesis.formed']);
 
 /**
- * Returns the text of a line that is worth printing. When several nodes report the same within a
- * moment, only the first report has one.
+ * Creates a formatter that returns the text of a journal line, or undefined if the line should not
+ * be printed. If several nodes report the same event within a short time, only the first report is
+ * printed.
  */
 const teller = () => {
   const toldAt = new Map<string, number>();
@@ -149,7 +158,7 @@ const teller = () => {
 
 const wholeText = ({ nodes }: TerminalState): string => {
   const up = nodes.filter(isRunning);
-  return `${up.length} nodes in one view under ${up[0]?.leader}, term ${up[0]?.term}`;
+  return `${up.length} nodes share one view, leader ${up[0]?.leader}, term ${up[0]?.term}`;
 };
 
 const table = (state: TerminalState): string => {
@@ -176,8 +185,8 @@ const trafficText = ({ traffic }: TerminalState): string => {
   if (!traffic) return '';
   const { perHour, inside, queue, outside, delayS } = traffic;
   const lost = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
-  const out = outside > 0 ? `, ${outside} find no room` : '';
-  return pc.dim(`${inside} vehicles, ${queue} stand${out}${lost} (${perHour} an hour)`);
+  const out = outside > 0 ? `, ${outside} waiting to enter` : '';
+  return pc.dim(`${inside} vehicles, ${queue} queued${out}${lost} (${perHour} per hour)`);
 };
 
 const row = (state: TerminalState, node: NodeView): string[] => {
@@ -185,7 +194,7 @@ const row = (state: TerminalState, node: NodeView): string[] => {
   const role = roleOf(node);
   return [
     node.node,
-    isRunning(node) ? `${node.pid}` : pc.red('gone'),
+    isRunning(node) ? `${node.pid}` : pc.red('down'),
     intersection.slice(0, 24),
     isRunning(node) ? (role === 'leader' ? pc.cyan(role) : role) : '',
     `${node.term}`,
@@ -205,29 +214,36 @@ const summaryText = (summary: Told): string => {
   const isJudged = summary.unsafe.length > 0 || lampLines > 0;
   const verdict = !isJudged
     ? pc.yellow(
-        `No lamp was lit within ${seconds} s, so nothing could be judged. Run it longer, such as --for 60.`,
+        `No lamp was lit within ${seconds} s, so safety could not be ` +
+          'checked. Run for longer, for example with --for 60.',
       )
     : summary.unsafe.length === 0
-      ? pc.green('Nothing unsafe was shown.')
+      ? pc.green('No safety violations.')
       : pc.red(
           [
-            `${summary.unsafe.length} unsafe things were shown:`,
+            `${summary.unsafe.length} safety violations:`,
             ...summary.unsafe.map(
               ({ t, intersection, message }) => `  ${timeOfDay(t)} ${intersection}: ${message}`,
             ),
           ].join('\n'),
         );
   return [
-    `${nodes} nodes for ${seconds} s: largest view ${largestView}, last leader ${leader ?? 'none'} in term ${term}, ${leaderChanges} changes of leader, ${commit} commands committed, ${lampLines} changes of lamps, ${summary.refused} messages refused, ${summary.errors} errors.`,
+    `${nodes} nodes for ${seconds} s: largest view ${largestView}, last leader ` +
+      `${leader ?? 'none'} in term ${term}, ${leaderChanges} leader changes, ` +
+      `${commit} commands committed, ${lampLines} lamp changes, ` +
+      `${summary.refused} messages rejected, ${summary.errors} errors.`,
     ...(summary.traffic ? [leftText(summary.traffic)] : []),
     ...(isJudged && nodes > 1 && largestView < 2
-      ? [pc.yellow('The nodes did not find each other.')]
+      ? [pc.yellow('The nodes did not discover each other.')]
       : []),
     verdict,
   ].join('\n');
 };
 
 const leftText = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
-  const lost = meanDelayS === null ? '' : `, with ${meanDelayS} s of delay on average`;
-  return `Traffic of ${perHour} vehicles an hour (${by}): ${came} came, ${left} left${lost}.`;
+  const lost = meanDelayS === null ? '' : `, mean delay ${meanDelayS} s`;
+  return (
+    `Traffic: ${perHour} vehicles per hour (simulated by ` +
+    `${by}); ${came} entered, ${left} left${lost}.`
+  );
 };

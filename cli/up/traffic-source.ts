@@ -1,25 +1,25 @@
-/** The interface of simulated traffic beside a live district: the queue model's, or SUMO's. */
+/** Common interface of the traffic simulators for a live district: the queue model and SUMO. */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { TrafficSummary } from './terminal-state.ts';
 
-/** Receives what traffic reports. */
+/** Callbacks through which a traffic source reports events. */
 export interface TrafficListener {
   readonly tell: (line: JournalLine) => void;
-  /** Traffic has ended, or has failed: the run is over. */
+  /** Called when the traffic simulation has finished or failed, which ends the run. */
   readonly over: (failure?: string) => void;
 }
 
 export interface TrafficSource {
-  /** Opens the sensors' sockets. Nodes may connect at any time. */
+  /** Opens the sensor sockets. Nodes may connect at any time afterwards. */
   open(): Promise<void>;
-  /** The lamp driver is ready: vehicles may drive. */
+  /** Starts the traffic. Called once the lamp driver is ready. */
   begin(): void;
-  /** Reads what the lamps show. Other lines are ignored. */
+  /** Applies the lamp states from a `lamps` journal line. Other lines are ignored. */
   hear(line: JournalLine): void;
-  /** Ends the simulation and removes its files. */
+  /** Stops the simulation and removes its temporary files. */
   end(): Promise<void>;
-  /** The result for the summary. */
+  /** Returns the traffic statistics for the summary of the run. */
   summary(): TrafficSummary;
-  /** Changes the vehicles an hour, where that is possible. */
+  /** Sets the demand in vehicles per hour. Undefined if the source does not support this. */
   readonly demand?: (perHour: number) => void;
 }
