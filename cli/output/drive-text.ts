@@ -97,7 +97,7 @@ export const textOf = (
       : 'no waits at red',
     ...(outcome.waitedInLine > 0
       ? [
-          `${outcome.waitedInLine} vehicles queued through more than one red, for up ` +
+          `${outcome.waitedInLine} road users queued through more than one red, for up ` +
             `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),
