@@ -4,7 +4,8 @@
  */
 import type { SupervisorSession } from './session/supervisor.ts';
 
-const HELP = 'say: status CODE, watch CODE, or command CODE name=value …; a component in brackets';
+const HELP =
+  'usage: status CODE, watch CODE or command CODE name=value …; append [COMPONENT] to address a component';
 
 /** Sends the request in `line` to a site. Reports an invalid line to `onProblem`. */
 export const executeLine = (

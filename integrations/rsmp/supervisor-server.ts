@@ -11,7 +11,7 @@ import { executeLine } from './supervisor-console.ts';
 
 const WATCHDOG_MS = 30_000;
 const SITES_MAX = 1_000;
-/** How fast sites are heard. */
+/** Rate limit for the messages from each site. */
 const PACE = { most: 1_000, everyMs: 100 };
 const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -60,14 +60,14 @@ export const serveSupervisor = async ({
         for (const line of initialLines) executeLine(site, line, notify);
       },
       told: (message) => onMessage(site.site, message),
-      refused: (reason) => notify(`${site.site} refuses: ${reason}`),
+      refused: (reason) => notify(`${site.site} rejected a message: ${reason}`),
     });
     sites.set(socket, site);
     readFrames(socket, (text) => site.receive(text), PACE);
     socket.on('error', () => {});
     socket.on('close', () => {
       sites.delete(socket);
-      if (site.site !== '') notify(`${site.site} is gone`);
+      if (site.site !== '') notify(`${site.site} disconnected`);
     });
   };
   const server =
@@ -78,7 +78,7 @@ export const serveSupervisor = async ({
 
   await new Promise<void>((resolve, reject) => {
     server.once('error', ({ message }) =>
-      reject(new OperatorError(`${message}; name another port by --port`)),
+      reject(new OperatorError(`${message}; use --port to choose another port`)),
     );
     server.listen(port, host, resolve);
   });

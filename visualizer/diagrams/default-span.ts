@@ -5,7 +5,10 @@ import type { Span } from '../../simulation/traffic/lamp-strip.ts';
 const SPAN_S = 600;
 const BEFORE_FAULT_S = 120;
 
-/** Returns ten minutes around the first fault, or in the middle of a run without faults. */
+/**
+ * Returns a ten-minute period around the first fault, or in the middle of the run if it has no
+ * faults.
+ */
 export const defaultSpan = ({ scenario: { beginS }, endS, faults = [] }: DriveSetup): Span => {
   const [fault] = faults;
   const durationS = Math.max(SPAN_S, (endS ?? beginS + 2 * SPAN_S) - beginS);

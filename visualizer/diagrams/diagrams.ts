@@ -1,7 +1,7 @@
 /**
  * Draws the diagrams of a run: a time-space diagram of a corridor, and Purdue coordination diagrams
- * of its approaches in each direction. A district without a corridor gets the Purdue diagrams of
- * its busiest approaches.
+ * of its approaches in each direction. For a district without a corridor, draws Purdue diagrams of
+ * the busiest approaches.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,18 +24,19 @@ export interface DiagramOptions {
   /** The heading of each diagram. */
   readonly title: string;
   readonly subtitle: string;
-  /** The time of day at which the scenario begins. In seconds. */
+  /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
 }
 
-/** How many of the busiest approaches are drawn where there is no corridor. */
+/** Maximum number of approaches drawn for a district without a corridor. */
 const APPROACHES_MAX = 8;
-/** The width of a junction, which the length of a link may not include. In metres. */
+/** Allowance for the width of a junction, which a link's length may exclude. */
 const SLACK_M = 20;
 
 /**
- * The corridor through all of these intersections, or the longest one; undefined where there is
- * none.
+ * Returns the corridor that passes through all the given intersections, and throws an
+ * `OperatorError` if there is none. Without `ids`, returns the longest corridor, or undefined if
+ * the district has none.
  */
 export const corridorThrough = (
   district: District,
@@ -48,11 +49,12 @@ export const corridorThrough = (
   if (found) return found;
   const list = all.map((one) => `\n  ${namesOf(one).join(', ')}`).join('');
   throw new OperatorError(
-    `--corridor: no corridor leads through ${ids.join(', ')}; there ${list ? `are:${list}` : 'is none'}`,
+    `--corridor: no corridor passes through ${ids.join(', ')}; ` +
+      `${list ? `available corridors:${list}` : 'the district has no corridors'}`,
   );
 };
 
-/** Writes the files, and returns their paths. */
+/** Writes the SVG files and returns their paths. */
 export const drawDiagrams = async (
   record: Recording,
   district: District,
@@ -94,13 +96,13 @@ const timeSpaceOf = (
     }));
     return { way, stops, lines: linesOf(record.moments, way, district), bands: bandsOf(passages) };
   });
-  const named = `${title}: time and space`;
+  const named = `${title}: time-space diagram`;
   return timeSpaceSvg({ title: named, subtitle, corridor, span, beginS, ways });
 };
 
 /**
- * The lines of all vehicles on the street, including those that turn off or come from a side
- * street.
+ * Returns the trajectories of all vehicles on the street, including vehicles that turn off or enter
+ * from a side street.
  */
 export const linesOf = (moments: readonly Moment[], way: Way, district: District): Lines => {
   const places = placesOn(way, district);
@@ -123,14 +125,15 @@ export const linesOf = (moments: readonly Moment[], way: Way, district: District
   return all;
 };
 
-/** How the distance to a group's stop line maps to a position in the diagram. */
+/** Maps a distance from a signal group's stop line to a position in the diagram. */
 interface PlaceOn {
   readonly lineM: number;
   readonly sign: 1 | -1;
-  /** Vehicles farther from the stop line are on another street. */
+  /** Maximum distance from the stop line. Vehicles beyond it are on another street. */
   readonly distanceM: number;
   /**
-   * Metres in the diagram for one on the street: both directions are drawn with the length of one.
+   * Diagram metres per street metre. Both directions share one distance axis, although their
+   * lengths may differ.
    */
   readonly scale: number;
 }

@@ -1,7 +1,7 @@
 /**
- * Draws Purdue coordination diagrams as SVG (Day et al. 2014). Every arrival at an approach is a
- * dot: time of day to the right, time in its cycle upwards. A cycle begins when green ends; lines
- * show when green began and ended in it. Dots between the lines arrived during green.
+ * Draws Purdue coordination diagrams as SVG (Day et al. 2014). Each arrival at an approach is a
+ * dot, with time of day on the x-axis and time in cycle on the y-axis. A cycle starts at the end of
+ * green. Two lines mark the start and the end of green, so dots between them are arrivals on green.
  */
 import type { Span } from '../../simulation/traffic/lamp-strip.ts';
 import {
@@ -19,7 +19,10 @@ import {
   words,
 } from './svg.ts';
 
-/** One approach. Instants are in milliseconds after the scenario's beginning. */
+/**
+ * The greens and arrivals of one approach. Times are in milliseconds since the start of the
+ * scenario.
+ */
 export interface Approach {
   readonly name: string;
   readonly greens: readonly Span[];
@@ -31,19 +34,22 @@ export interface Purdue {
   readonly title: string;
   readonly subtitle: string;
   readonly span: Span;
-  /** The time of day at which the scenario begins. In seconds. */
+  /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
   readonly approaches: readonly Approach[];
 }
 
-/** From the end of a green to the end of the next. */
+/** A cycle, measured from the end of one green to the end of the next. */
 export interface Cycle {
   readonly startMs: number;
   readonly greenMs: number;
   readonly endMs: number;
 }
 
-/** The cycles of an approach. There is none before its first green ends. */
+/**
+ * Splits the greens of an approach into cycles. The first cycle starts at the end of the first
+ * green.
+ */
 export const cyclesOf = (greens: readonly Span[]): Cycle[] =>
   greens.slice(1).map(({ fromMs, toMs }, k) => ({
     startMs: greens[k]?.toMs ?? 0,
@@ -54,12 +60,15 @@ export const cyclesOf = (greens: readonly Span[]): Cycle[] =>
 const WIDTH_PX = 1200;
 const PANEL_PX = 190;
 const PANEL_GAP_PX = 64;
-/** What fits above a panel beside its figures. */
+/** Maximum length of an approach name that fits above a panel, next to the statistics. */
 const NAME_CHARACTERS = 60;
 const TOP_PX = 112;
 const LEFT_PX = 70;
 const RIGHT_PX = WIDTH_PX - 40;
-/** Longer cycles are cut off, so that a single one does not flatten all others. */
+/**
+ * Quantile of the cycle lengths that sets the y-axis range. Longer cycles are clipped, so that one
+ * outlier does not compress the rest.
+ */
 const CYCLE_QUANTILE = 0.98;
 
 export const purdueSvg = (drawn: Purdue): string => {
@@ -80,7 +89,7 @@ const panel = (approach: Approach, place: number, { span, beginS }: Purdue): str
   const x = scaleOf([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = scaleOf([0, highestS], [plot.bottom, plot.top]);
   const inCycle = ({ startMs }: Cycle, ms: number) => y((ms - startMs) / 1000);
-  // The lines are steps: each value holds for the length of its cycle.
+  // Draw step lines, in which each value is constant for the duration of its cycle.
   const steps = (ms: (cycle: Cycle) => number) =>
     pathOf(
       cycles.flatMap((cycle) => {
@@ -120,7 +129,7 @@ const panel = (approach: Approach, place: number, { span, beginS }: Purdue): str
 
 const lengthS = ({ startMs, endMs }: Cycle): number => (endMs - startMs) / 1000;
 
-/** Each arrival with its cycle. Both lists are sorted by time. */
+/** Pairs each arrival with its cycle. Both lists must be sorted by time. */
 const dotsOf = ({ arrivals }: Approach, cycles: readonly Cycle[]): [number, Cycle][] => {
   let place = 0;
   return arrivals.flatMap((ms): [number, Cycle][] => {
@@ -149,11 +158,8 @@ const legend = (): string[] => {
   const y = 76;
   const entries = [
     [(x: number) => element('circle', { cx: x + 13, cy: y - 4, r: 2.2, class: 'dot' }), 'arrival'],
-    [(x: number) => line([x, y - 4], [x + 26, y - 4], 'start'), 'green begins'],
-    [
-      (x: number) => line([x, y - 4], [x + 26, y - 4], 'end'),
-      'green ends, and the next cycle begins',
-    ],
+    [(x: number) => line([x, y - 4], [x + 26, y - 4], 'start'), 'start of green'],
+    [(x: number) => line([x, y - 4], [x + 26, y - 4], 'end'), 'end of green, start of next cycle'],
     [(x: number) => box([x, y - 10], [x + 26, y + 2], 'time'), 'green'],
   ] as const;
   let x = LEFT_PX;

@@ -1,6 +1,6 @@
 /**
- * Writes SVG: elements, axes, and complete sheets in the page's colours, legible on light and on
- * dark paper. A sheet is a single file that needs no script, no font and no other file.
+ * Generates SVG elements, axes and complete documents in the web UI's colours, for light and dark
+ * backgrounds. Each document is self-contained and needs no scripts, fonts or other files.
  */
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
@@ -15,11 +15,14 @@ const SPECIAL: Readonly<Record<string, string>> = {
 const escaped = (textElement: string): string =>
   textElement.replace(/[&<>"]/g, (sign) => SPECIAL[sign] ?? '');
 
-/** Tenths of a pixel are precise enough. */
+/** Formats an attribute value. Numbers are rounded to a tenth of a pixel. */
 const attributeText = (value: string | number): string =>
   typeof value === 'number' ? `${Math.round(value * 10) / 10}` : escaped(value);
 
-/** An element; `children` are texts that this function returned. */
+/**
+ * Renders an SVG element. `children` must be markup that is already escaped, such as the output of
+ * this function.
+ */
 export const element = (
   name: string,
   attributes: Attributes,
@@ -38,7 +41,10 @@ export const group = (attributes: Attributes, children: readonly string[]): stri
 export const words = (text: string, attributes: Attributes): string =>
   element('text', attributes, [escaped(text)]);
 
-/** A name shortened to so many characters; the full name appears under the mouse pointer. */
+/**
+ * Renders a name, truncated to `charactersMax` characters. A truncated name has the full name as
+ * its tooltip.
+ */
 export const shortName = (name: string, charactersMax: number, attributes: Attributes): string => {
   if (name.length <= charactersMax) return words(name, attributes);
   const half = Math.floor((charactersMax - 1) / 2);
@@ -52,14 +58,14 @@ export const line = (
   kind: string,
 ): string => element('line', { x1, y1, x2, y2, class: kind });
 
-/** A rectangle by two corners. */
+/** Renders a rectangle from its top-left and bottom-right corners. */
 export const box = (
   [x1, y1]: readonly [number, number],
   [x2, y2]: readonly [number, number],
   kind: string,
 ): string => element('rect', { x: x1, y: y1, width: x2 - x1, height: y2 - y1, class: kind });
 
-/** A path through points. */
+/** Returns the SVG path data of a polyline through the points. */
 export const pathOf = (points: readonly (readonly [number, number])[]): string =>
   points
     .map(([x, y], k) => `${k === 0 ? 'M' : 'L'}${attributeText(x)} ${attributeText(y)}`)
@@ -101,11 +107,11 @@ export interface Sheet {
   readonly width: number;
   readonly height: number;
   readonly title: string;
-  /** One line below the title. */
+  /** A single line of text below the title. */
   readonly subtitle: string;
 }
 
-/** A complete file. The title takes the first 60 pixels. */
+/** Renders a complete SVG document. The title and subtitle occupy the top 60 pixels. */
 export const sheetOf = (
   { width, height, title, subtitle }: Sheet,
   children: readonly string[],
@@ -141,7 +147,10 @@ export interface Plot {
 
 export type Scale = (value: number) => number;
 
-/** Maps values to pixels. A reversed pixel range makes values grow upwards. */
+/**
+ * Creates a linear scale from values to pixels. A reversed pixel range makes values increase
+ * upwards.
+ */
 export const scaleOf =
   ([from, to]: readonly [number, number], [start, end]: readonly [number, number]): Scale =>
   (value) =>
@@ -157,13 +166,13 @@ const ticksOf = (from: number, to: number, steps: readonly number[], most: numbe
   return Array.from({ length: Math.max(0, count) }, (_, k) => (first + k) * step);
 };
 
-/** Seconds after midnight as `16:05:30`. */
+/** Formats seconds after midnight as a time of day, such as `16:05:30`. */
 export const clockText = (timeS: number): string =>
   [timeS / 3600, (timeS / 60) % 60, timeS % 60]
     .map((part) => `${Math.floor(part)}`.padStart(2, '0'))
     .join(':');
 
-/** The time axis below a plot, in seconds after midnight. */
+/** Renders the time axis below a plot. The range is in seconds after midnight. */
 export const timeAxis = (
   [fromS, toS]: readonly [number, number],
   x: Scale,
@@ -193,11 +202,11 @@ interface Upright {
   readonly values: readonly [number, number];
   readonly y: Scale;
   readonly title: string;
-  /** The least distance between two labels, in pixels. */
+  /** Minimum distance between two tick labels. */
   readonly roomPx: number;
 }
 
-/** A vertical axis with round values left of a plot, with its title beside it. */
+/** Renders a vertical axis with round tick values and a title, to the left of a plot. */
 export const uprightAxis = (
   { values: [from, to], y, title, roomPx }: Upright,
   { left, right, top, bottom }: Plot,

@@ -1,7 +1,8 @@
 /**
- * Draws the time-space diagram of a corridor as SVG: distance upwards, to scale, and time to the
- * right. It shows the lamps of each intersection in both directions, a line for each vehicle, level
- * where it waits, and the bands in which a vehicle at the speed limit meets green everywhere.
+ * Draws the time-space diagram of a corridor as SVG, with time on the x-axis and distance, to
+ * scale, on the y-axis. It shows the signal states of each intersection in both directions, the
+ * trajectory of each vehicle (horizontal while the vehicle is stopped), and the green bands in
+ * which a vehicle at the speed limit passes every signal on green.
  */
 
 import type { Interval, Span } from '../../simulation/traffic/lamp-strip.ts';
@@ -28,11 +29,14 @@ export interface WayDrawn {
   readonly way: Way;
   readonly stops: readonly {
     readonly shown: readonly Interval[];
-    /** Arrivals during green, in percent of all arrivals of the run. */
+    /** Arrivals on green, as a percentage of all arrivals in the run. */
     readonly onGreenPercent: number;
   }[];
   readonly lines: Lines;
-  /** Departures from the first stop that meet green everywhere. */
+  /**
+   * Green bands: the periods in which a vehicle that leaves the first intersection passes every
+   * signal on green.
+   */
   readonly bands: readonly Span[];
 }
 
@@ -41,7 +45,7 @@ export interface TimeSpace {
   readonly subtitle: string;
   readonly corridor: Corridor;
   readonly span: Span;
-  /** The time of day at which the scenario begins. In seconds. */
+  /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
   readonly ways: readonly WayDrawn[];
 }
@@ -50,14 +54,15 @@ const WIDTH_PX = 1500;
 const PLOT: Omit<Plot, 'bottom'> = { left: 150, right: WIDTH_PX - 150, top: 84 };
 const HEIGHT_PX_MIN = 420;
 const HEIGHT_PX_MAX = 900;
-/** The height that a metre and an intersection need. */
+/** Plot height required per metre and per intersection. */
 const PX_PER_M = 0.6;
 const PX_PER_STOP = 60;
 const BAR_PX = 6;
-/** What fits left of the axis. */
+/** Maximum length of an intersection name that fits to the left of the axis. */
 const NAME_CHARACTERS = 13;
 /**
- * How far the diagram extends beyond the first and last stop, to show arriving vehicles. In metres.
+ * Distance that the diagram extends beyond the first and last intersections, to show approaching
+ * vehicles.
  */
 export const BEYOND_M = 120;
 
@@ -116,8 +121,8 @@ interface Drawing {
 }
 
 /**
- * The direction that runs up the sheet has its bars above the line of the intersection, the other
- * one below.
+ * Renders the signal bars of one direction: above the intersection's line for the upward direction,
+ * and below it for the downward direction.
  */
 const barsIn = ({ way, stops }: WayDrawn, { x, y, kind }: Drawing): string[] =>
   way.stops.flatMap(({ distanceM }, k) => {
@@ -126,7 +131,7 @@ const barsIn = ({ way, stops }: WayDrawn, { x, y, kind }: Drawing): string[] =>
       if (lamp === 'flashingRed' || lamp === 'flashingAmber') {
         return line([x(fromMs), middle], [x(toMs), middle], lamp);
       }
-      // Red is thin, so that it can be told from green without colour.
+      // Red is drawn thinner, so that it can be distinguished from green without colour.
       const half = lamp === 'red' ? 1 : lamp === 'greenPermissive' ? BAR_PX / 2 - 0.5 : BAR_PX / 2;
       return box([x(fromMs), middle - half], [x(toMs), middle + half], lamp);
     });
@@ -144,7 +149,7 @@ const legendOf = (ways: readonly WayDrawn[], plot: Plot): string[] => {
   const y = plot.bottom + 62;
   const lamps = [
     ['green', 'green'],
-    ['greenPermissive', 'green that yields'],
+    ['greenPermissive', 'permissive green'],
     ['amber', 'amber'],
     ['red', 'red'],
   ] as const;
@@ -169,7 +174,7 @@ const legendOf = (ways: readonly WayDrawn[], plot: Plot): string[] => {
       ? [
           {
             mark: (x: number) => box([x, y - 9], [x + 26, y + 1], 'up band'),
-            text: 'green everywhere at that speed',
+            text: 'green band at the speed limit',
           },
         ]
       : []),

@@ -1,6 +1,6 @@
 /**
- * Every command of the traffic light exchange list: what it does, or why it is refused. The manual
- * has the same table (docs/rsmp.md).
+ * The commands of the signal exchange list (SXL) for traffic light controllers, with their
+ * arguments and effects. The command table in docs/rsmp.md is generated from this file.
  */
 import type { ComponentKind } from './statuses.ts';
 import { isIn, type ListVersion, type Span } from './versions.ts';
@@ -16,11 +16,11 @@ interface Argument {
 export interface CommandRow extends Span {
   readonly of: ComponentKind;
   readonly title: string;
-  /** What it does, or, if it is refused, why. */
+  /** The effect of the command, or the reason why it is not supported. */
   readonly how: string;
-  /** The name that the list gives the call (`cO`). */
+  /** The operation name that the SXL defines for the command (the `cO` field). */
   readonly call: string;
-  /** The security code that it needs, in its argument `securityCode`. */
+  /** The level of the security code that the command requires in its `securityCode` argument. */
   readonly level?: 1 | 2;
   readonly arguments: Readonly<Record<string, Argument>>;
   readonly isRefused?: true;
@@ -40,7 +40,9 @@ const table = {
     title: 'Functional position',
     call: 'setValue',
     level: 2,
-    how: 'Yellow flash, dark, or back to signals. Greens end with their minimum, amber and clearance first. After `timeout` minutes it ends by itself, also without the gateway.',
+    how:
+      'Switches to yellow flash, dark mode or normal control. Minimum green, amber and clearance times ' +
+      'are completed first. The override expires after `timeout` minutes, even if the gateway is down.',
     arguments: {
       status: oneOf('NormalControl', 'YellowFlash', 'Dark'),
       ...code,
@@ -53,7 +55,9 @@ const table = {
     title: 'Time plan',
     call: 'setPlan',
     level: 2,
-    how: 'Puts this plan of the district file in force, for all intersections that it names. `False` gives the choice back to the leader.',
+    how:
+      'Activates the given plan from the district file at all intersections that the plan covers. ' +
+      '`False` returns plan selection to the leader.',
     arguments: { status: yesNo, ...code, timeplan: whole(0, 255) },
   },
   M0003: {
@@ -61,7 +65,9 @@ const table = {
     title: 'Traffic situation',
     call: 'setTrafficSituation',
     level: 2,
-    how: 'Accepts 1, the only one: the leader chooses the plan of all intersections by the measured traffic.',
+    how:
+      'Accepts only traffic situation 1, in which the leader selects the plan for all intersections ' +
+      'based on measured traffic.',
     arguments: { status: yesNo, ...code, traficsituation: whole(0, 255) },
   },
   M0004: {
@@ -69,7 +75,9 @@ const table = {
     title: 'Restart',
     call: 'setRestart',
     level: 2,
-    how: 'The lamps do what they do at a restart: yellow flash for up to a minute, then red, then signals. Nodes go on, and what people have ordered stays.',
+    how:
+      'Runs the start-up sequence of the signals: yellow flash for up to one minute, then red, then ' +
+      'normal control. Nodes are not restarted, and operator overrides stay active.',
     arguments: { status: yesNo, ...code },
   },
   M0005: {
@@ -77,15 +85,19 @@ const table = {
     title: 'Emergency route',
     call: 'setEmergency',
     level: 2,
-    how: 'Preemption by the group with this `preemptNumber`, for ten minutes at most, as `greenwave preempt`.',
+    how:
+      'Requests preemption for the signal group with this `preemptNumber`, like `greenwave preempt`. ' +
+      'The preemption lasts at most ten minutes.',
     arguments: { status: yesNo, ...code, emergencyroute: number },
   },
   M0006: {
     of: 'controller',
-    title: 'Input',
+    title: 'Set input',
     call: 'setInput',
     level: 2,
-    how: 'Sets a push button or a preemption, numbered as in S0003. It ends by itself (`--forced-for`).',
+    how:
+      'Activates a push button or preemption input, numbered as in S0003. The override expires after ' +
+      'the time set by `--forced-for`.',
     arguments: { status: yesNo, ...code, input: number },
   },
   M0007: {
@@ -93,48 +105,50 @@ const table = {
     title: 'Fixed-time control',
     call: 'setFixedTime',
     level: 2,
-    how: 'Until it is ended.',
+    how: 'Enables fixed-time control until it is disabled again.',
     arguments: { status: yesNo, ...code },
   },
   M0008: {
     of: 'detector',
-    title: 'Detector logic',
+    title: 'Force detector logic',
     call: 'setForceDetectorLogic',
     level: 2,
-    how: 'Forces a detector on or off. It ends by itself (`--forced-for`).',
+    how: 'Forces a detector logic on or off. The override expires after the time set by `--forced-for`.',
     arguments: { status: yesNo, ...code, mode: yesNo },
   },
   M0010: {
     of: 'group',
-    title: 'Green of a signal group',
+    title: 'Start signal group',
     call: 'setStart',
     level: 2,
-    how: 'The list does not say yet what this means. The green of the group comes earlier or lasts longer, once, as with M0022.',
+    how:
+      'The SXL does not define this command yet. Greenwave treats it as a single priority request ' +
+      '(see M0022), which advances or extends the green of the signal group.',
     arguments: { status: yesNo, ...code },
   },
   M0011: {
     of: 'group',
-    title: 'Red of a signal group',
+    title: 'Stop signal group',
     call: 'setStop',
     level: 2,
-    how: 'The same for a group that conflicts with it.',
+    how: 'Applies M0010 to a signal group that conflicts with the given one.',
     arguments: { status: yesNo, ...code },
   },
   M0012: {
     of: 'controller',
-    title: 'Green and red of many groups',
+    title: 'Start or stop several signal groups',
     call: 'setStart',
     level: 2,
-    how: 'As M0010, for each group that is to be green.',
+    how: 'Applies M0010 to each signal group for which green is requested.',
     since: '1.0.8',
     arguments: { status: text, ...code },
   },
   M0013: {
     of: 'controller',
-    title: 'Many inputs',
+    title: 'Set several inputs',
     call: 'setInput',
     level: 2,
-    how: 'As M0006. Numbers without an input are passed over.',
+    how: 'Applies M0006 to each listed input. Unused input numbers are ignored.',
     since: '1.0.8',
     arguments: { status: text, ...code },
   },
@@ -143,7 +157,10 @@ const table = {
     title: 'Dynamic bands',
     call: 'setCommands',
     level: 2,
-    how: 'Makes greens of the plan in force longer: band 1 is its first stage. The others give the time, down to their minimum. Plan 0 stands for none here and below, and changes nothing.',
+    how:
+      'Extends greens in the active plan. Band 1 is the first stage. The other stages are shortened to ' +
+      'compensate, but not below their minimum. In M0014, M0015 and M0018, plan 0 means no plan and ' +
+      'has no effect.',
     since: '1.0.13',
     arguments: { plan: whole(0, 255), status: text, ...code },
   },
@@ -152,16 +169,19 @@ const table = {
     title: 'Offset',
     call: 'setOffset',
     level: 2,
-    how: 'Of the plan in force, at this intersection. Whole cycles are left out.',
+    how: 'Sets the offset of this intersection in the active plan, modulo the cycle time.',
     since: '1.0.13',
     arguments: { status: whole(0, 255), plan: whole(0, 255), ...code },
   },
   M0016: {
     of: 'controller',
-    title: 'Week table',
+    title: 'Week time table',
     call: 'setWeekTable',
     level: 2,
-    how: 'Takes the place of the hours in the district file on ordinary days; holidays and dates keep theirs. A day without a table, or before its first switching, keeps the plan that stands.',
+    how:
+      'Replaces the plan hours in the district file on ordinary days. Hours for holidays and specific ' +
+      'dates still apply. On a day without a time table, or before the first switching time of a day, ' +
+      'the active plan continues.',
     since: '1.0.13',
     arguments: { status: text, ...code },
   },
@@ -170,7 +190,7 @@ const table = {
     title: 'Time tables',
     call: 'setTimeTable',
     level: 2,
-    how: 'Replaces the tables that it names. Function 0 leaves the choice to the leader.',
+    how: 'Replaces the listed time tables. Function 0 leaves plan selection to the leader.',
     since: '1.0.13',
     arguments: { status: text, ...code },
   },
@@ -179,33 +199,37 @@ const table = {
     title: 'Cycle time',
     call: 'setCycleTime',
     level: 2,
-    how: 'Of the plan in force, at all intersections that it names.',
+    how: 'Sets the cycle time of the active plan at all intersections that the plan covers.',
     since: '1.0.13',
     arguments: { status: whole(1, 255), plan: whole(0, 255), ...code },
   },
   M0019: {
     of: 'controller',
-    title: 'Forced input',
+    title: 'Force input',
     call: 'setInput',
     level: 2,
-    how: 'As M0006, also to off.',
+    how: 'Works like M0006, but can also force an input off.',
     arguments: { status: yesNo, ...code, input: number, inputValue: yesNo },
   },
   M0020: {
     of: 'controller',
-    title: 'Forced output',
+    title: 'Force output',
     call: 'setOutput',
     level: 2,
-    how: 'An order of this output. Greenwave has no outputs of its own: programs beside it may follow these orders.',
+    how:
+      'Records an override for the output. Greenwave has no outputs itself, but external programs can ' +
+      'act on these overrides.',
     since: '1.0.15',
     arguments: { status: yesNo, ...code, output: number, outputValue: yesNo },
   },
   M0021: {
     of: 'controller',
-    title: 'Sensitivity of loops',
+    title: 'Loop detector sensitivity',
     call: 'setLevel',
     level: 2,
-    how: 'An order of this detector. Greenwave hears only whether a loop is occupied: the program that reads its amplifier may follow these orders.',
+    how:
+      'Records a sensitivity override for the detector. Greenwave only receives loop occupancy, but the ' +
+      'program that reads the loop amplifier can apply these overrides.',
     since: '1.0.15',
     arguments: { status: text, ...code },
   },
@@ -213,7 +237,9 @@ const table = {
     of: 'controller',
     title: 'Signal priority',
     call: 'requestPriority',
-    how: 'A longer or earlier green for a signal group, as `greenwave priority`. Groups are named by `signalGroupId` or `inputId`; other ways to name a movement are refused.',
+    how:
+      'Extends or advances the green of a signal group, like `greenwave priority`. The request must ' +
+      'identify the movement by `signalGroupId` or `inputId`; other identifiers are not supported.',
     since: '1.1',
     arguments: {
       requestId: text,
@@ -232,10 +258,12 @@ const table = {
   },
   M0023: {
     of: 'controller',
-    title: 'Time limit of dynamic bands',
+    title: 'Timeout for dynamic bands',
     call: 'setTimeout',
     level: 2,
-    how: 'After so many minutes without a supervisor the leader chooses the plan again.',
+    how:
+      'Returns plan selection to the leader after the supervisor has been disconnected for the given ' +
+      'number of minutes.',
     since: '1.1',
     arguments: { status: whole(0, 65_535), ...code },
   },
@@ -243,7 +271,7 @@ const table = {
     of: 'controller',
     title: 'Security code',
     call: 'setSecurityCode',
-    how: 'Writes the new code to the file of codes.',
+    how: 'Writes the new security code to the security code file.',
     arguments: { status: oneOf('Level1', 'Level2'), oldSecurityCode: text, newSecurityCode: text },
   },
   M0104: {
@@ -251,7 +279,9 @@ const table = {
     title: 'Clock',
     call: 'setDate',
     level: 1,
-    how: 'Sets the clock with which the site stamps its messages. The clocks of the hosts, by which plans change, are set by NTP.',
+    how:
+      'Sets the clock that the site uses for message timestamps. Plan changes follow the host clocks, ' +
+      'which are set by NTP.',
     arguments: {
       ...code,
       year: whole(0, 9999),
@@ -265,14 +295,14 @@ const table = {
 } as const satisfies Record<string, CommandRow>;
 
 type Table = typeof table;
-/** The commands that are carried out. */
+/** The codes of the commands that the gateway implements. */
 export type ServedCommand = {
   [K in keyof Table]: Table[K] extends { isRefused: true } ? never : K;
 }[keyof Table];
 
 export const commands: Readonly<Record<string, CommandRow>> = table;
 
-/** The values of a command by their names. */
+/** The argument values of a command, keyed by argument name. */
 export type Arguments = Readonly<Record<string, string>>;
 
 const isOfType = (value: string, { type, values, min = 0, max = 0 }: Argument): boolean => {
@@ -283,7 +313,7 @@ const isOfType = (value: string, { type, values, min = 0, max = 0 }: Argument): 
 
 const expected = ({ type, values, min, max }: Argument): string => {
   if (type === 'boolean') return 'True or False';
-  return type === 'text' ? (values ?? []).join(', ') : `a whole number from ${min} to ${max}`;
+  return type === 'text' ? (values ?? []).join(', ') : `an integer from ${min} to ${max}`;
 };
 
 interface Given {
@@ -293,22 +323,25 @@ interface Given {
   readonly values: Arguments;
 }
 
-/** What is wrong with a command, by the list; undefined if nothing is. */
+/**
+ * Validates a command against the SXL. Returns an error message, or undefined if the command is
+ * valid.
+ */
 export const commandProblem = (
   list: ListVersion,
   { kind, code, call, values }: Given,
 ): string | undefined => {
   const row = Object.hasOwn(commands, code) ? commands[code] : undefined;
   if (row?.of !== kind || !isIn(list, row)) return `Unknown command ${code}`;
-  if (call !== row.call) return `${code} is called ${row.call}, not ${call}`;
+  if (call !== row.call) return `${code} requires cO to be ${row.call}, not ${call}`;
   const strange = Object.keys(values).find((name) => !Object.hasOwn(row.arguments, name));
   if (strange !== undefined) return `${code} has no argument ${strange}`;
   for (const [name, argument] of Object.entries(row.arguments)) {
     const value = values[name];
     if (value === undefined) {
-      if (!argument.isOptional) return `${code} lacks its argument ${name}`;
+      if (!argument.isOptional) return `${code} requires the argument ${name}`;
     } else if (!isOfType(value, argument)) {
-      return `${name} of ${code} must be ${expected(argument)}`;
+      return `Argument ${name} of ${code} must be ${expected(argument)}`;
     }
   }
   return undefined;

@@ -1,56 +1,57 @@
 /**
- * An intersection in the terms of the exchange list: what a gateway has to find out, so that the
- * statuses of the list can be told. Groups, detectors, inputs and plans have the numbers by which the
- * outside knows them. What is absent is not known at this moment.
+ * A snapshot of an intersection in the terms of the signal exchange list (SXL), from which the
+ * gateway derives all statuses. Signal groups, detector logics, inputs and plans are identified by
+ * their external numbers. An absent field means that the value is currently unknown.
  */
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 
 /**
- * What the lamps do as a whole. `startup`: red after flashing or dark, until the first green. `flash`
- * and `dark` are ordered; `failure` is not.
+ * The operating mode of the whole intersection. `startup` is the red period between flashing or
+ * dark mode and the first green. `flash` and `dark` result from an override; `failure` is flashing
+ * or dark mode without an override.
  */
 export type Position = 'control' | 'startup' | 'flash' | 'dark' | 'failure';
 
-/** When something is expected. In milliseconds since the Unix epoch. */
+/** The predicted time of a signal change, in milliseconds since the Unix epoch. */
 export interface Forecast {
   readonly minMs: number;
   readonly maxMs?: number;
   readonly likelyMs?: number;
-  /** From 0 to 100. */
+  /** Confidence in the likely time, from 0 to 100. */
   readonly confidence?: number;
 }
 
 export interface SignalGroup {
   readonly number: number;
   readonly lamp?: Lamp;
-  /** How long the lamp has been like this. In seconds. */
+  /** Time since the signal group's lamp last changed, in seconds. */
   readonly sinceS: number;
   readonly minGreenS: number;
-  /** Whether somebody waits for its green, or uses it. */
+  /** True if traffic is waiting for the signal group's green or is using it. */
   readonly isWanted: boolean;
   readonly nextGreen?: Forecast;
   readonly nextRed?: Forecast;
 }
 
-/** A sensor, a push button or an output. */
+/** A binary signal: a detector logic, an input or an output. */
 export interface Contact {
   readonly number: number;
   readonly isOn?: boolean;
   readonly isForced: boolean;
-  /** Of a loop, by order. */
+  /** Loop detector sensitivity, if an override has set it. */
   readonly sensitivity?: number;
 }
 
-/** What a detector has counted. Absent values could not be measured. */
+/** Traffic data of one detector logic. Values that could not be measured are absent. */
 export interface Traffic {
   readonly vehicles?: number;
-  /** Average, in km/h. */
+  /** Average speed in km/h. */
   readonly speedKmh?: number;
-  /** In percent. */
+  /** Percentage of the time during which the detector was occupied. */
   readonly occupancy?: number;
 }
 
-/** The traffic of all detectors, by their numbers, from `startMs` on. */
+/** Traffic data since `startMs`, keyed by detector logic number. */
 export interface Count {
   readonly startMs: number;
   readonly byDetector: ReadonlyMap<number, Traffic>;
@@ -60,17 +61,23 @@ export interface TimePlan {
   readonly number: number;
   readonly cycleS: number;
   readonly offsetS: number;
-  /** By how much the greens of its stages were extended by order, in seconds, in their order. */
+  /** Green extension (dynamic band) of each stage, in seconds and in stage order. */
   readonly extensionsS: readonly number[];
 }
 
-/** When a plan begins: minutes after midnight. Without a plan the controller chooses. */
+/**
+ * A time table entry: the minute after midnight at which a plan starts. If `plan` is absent, the
+ * controller selects the plan.
+ */
 export interface Switching {
   readonly minute: number;
   readonly plan?: number;
 }
 
-/** The time table of each day from Monday on, 0 for none, and the tables. */
+/**
+ * The time tables, and the number of the table that applies on each day of the week (Monday first,
+ * 0 for no table).
+ */
 export interface WeekTables {
   readonly week: readonly number[];
   readonly tables: readonly { readonly number: number; readonly switches: readonly Switching[] }[];
@@ -83,41 +90,54 @@ export interface PriorityRequest {
 }
 
 export interface Controller {
-  /** By the clock of the site. In milliseconds since the Unix epoch. */
+  /** Current time on the site's clock, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   readonly position?: Position;
   readonly groups: readonly SignalGroup[];
   readonly detectors: readonly Contact[];
   readonly inputs: readonly Contact[];
   readonly outputs: readonly Contact[];
-  /** Manual control, and fixed-time control by order. */
+  /**
+   * True if a manual control override (`isManual`) or a fixed-time override (`isFixed`) is active.
+   */
   readonly isManual: boolean;
   readonly isFixed: boolean;
-  /** Whether it follows the district’s plan in step with the others. */
+  /**
+   * True if the intersection runs the district's plan in coordination with the other intersections.
+   */
   readonly isCoordinated?: boolean;
-  /** The place of the present stage, from 1 on. */
+  /** One-based index of the current stage. */
   readonly stage?: number;
   readonly plan?: number;
   readonly isPlanOrdered: boolean;
   readonly cycleS?: number;
-  /** The point of the common cycle, and of the cycle of this intersection. In seconds. */
+  /**
+   * Base cycle counter (common to the district) and local cycle counter (shifted by the offset), in
+   * seconds.
+   */
   readonly baseCycleS?: number;
   readonly ownCycleS?: number;
   readonly plans: readonly TimePlan[];
   readonly timetable: WeekTables;
-  /** The numbers of emergency routes that are active, and the one that was last. */
+  /** Numbers of the active emergency routes, and of the most recently active route. */
   readonly routes: readonly number[];
   readonly lastRoute: number;
   readonly priorities: readonly PriorityRequest[];
-  /** After so many minutes without a supervisor its timings end; 0: never. */
+  /**
+   * Minutes without a supervisor connection after which the supervisor's timing changes expire. 0
+   * disables the timeout.
+   */
   readonly bandTimeoutM: number;
   readonly version: string;
-  /** What describes signals and plans, and its SHA-256. */
+  /** The configuration of the intersection and its plans, with its SHA-256 checksum. */
   readonly parameters: {
     readonly base64: string;
     readonly sha256: string;
     readonly sinceMs: number;
   };
-  /** Counts of the latest whole interval of this length; without one, since the last full minute. */
+  /**
+   * Returns the traffic counts of the last complete interval of the given length or, by default,
+   * since the last full minute.
+   */
   readonly count: (intervalMs?: number) => Count;
 }

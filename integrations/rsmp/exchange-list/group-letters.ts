@@ -1,4 +1,4 @@
-/** The letters by which S0001 tells what each signal group does. */
+/** Encodes the state of a signal group as a character of the S0001 signal group status. */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Position, SignalGroup } from './controller.ts';
 
@@ -6,11 +6,12 @@ export const letterOf = (
   { lamp, sinceS, minGreenS, isWanted }: SignalGroup,
   position: Position,
 ): string => {
-  // Yellow flash is one state of the whole intersection, in which some groups flash red or are dark.
+  // Yellow flash applies to the whole intersection, including signal groups that flash red or are
+  // dark.
   if (position === 'flash') return 'c';
   if (isGreen(lamp)) {
     if (sinceS < minGreenS) return '1';
-    // It lasts for those who use it, or until others come.
+    // `3` is green extended by demand; `4` is green that rests until there is conflicting demand.
     return isWanted ? '3' : '4';
   }
   switch (lamp) {

@@ -1,6 +1,6 @@
 /**
- * Every status of the traffic light exchange list: how it is told, or why it is not. The manual has
- * the same table (docs/rsmp.md).
+ * The statuses of the signal exchange list (SXL) for traffic light controllers, with functions that
+ * read their values. The status table in docs/rsmp.md is generated from this file.
  */
 import type { Contact, Controller, Forecast, SignalGroup, Traffic } from './controller.ts';
 import { letterOf } from './group-letters.ts';
@@ -8,48 +8,56 @@ import { dayTables, weekTable } from './time-tables.ts';
 import { charactersOf, type Raw, timestampOf } from './values.ts';
 import { isIn, type ListVersion, type Span } from './versions.ts';
 
-/** What a component is: the controller itself, or a part of it that has a number. */
+/** The type of an RSMP component: the controller, a signal group or a detector logic. */
 export type ComponentKind = 'controller' | 'group' | 'detector';
 
 export interface Asked {
   readonly list: ListVersion;
-  /** The number of the group or detector. */
+  /** Number of the signal group or detector logic. */
   readonly number: number;
-  /** How often the supervisor wants to hear of it. */
+  /** Update interval that the supervisor requested. */
   readonly intervalMs?: number;
 }
 
 type Read = (controller: Controller, asked: Asked) => Raw;
-/** A value that only some versions of the list have. */
+/** A status value that exists only in some SXL versions. */
 interface Versioned extends Span {
   readonly read: Read;
 }
 
 export interface StatusRow extends Span {
   readonly of: ComponentKind;
-  /** What the list calls it. */
+  /** Title of the status in the documentation. */
   readonly title: string;
-  /** How it is told, or, without `values`, why it is not. */
+  /** How the status is derived, or the reason why it is not supported. */
   readonly how: string;
-  /** By the names of the list. */
+  /** Readers for the status values, keyed by their SXL names. */
   readonly values: Readonly<Record<string, Read | Versioned>>;
   readonly isRefused?: true;
-  /** Traffic data is told at even times only, such as on every full minute. */
+  /**
+   * True for traffic counts, which are only sent at interval boundaries, such as every full minute.
+   */
   readonly isCounted?: true;
 }
 
 const from = (since: ListVersion, read: Read): Versioned => ({ since, read });
 const upTo = (until: ListVersion, read: Read): Versioned => ({ until, read });
-/** Before 1.2 single values could not be unknown; those for all detectors always had -1 for it. */
+/**
+ * Reports an unmeasured value of a single detector as unknown, or as -1 before SXL 1.2. Statuses
+ * that cover all detectors always use -1.
+ */
 const unmeasured: Read = (_, { list }) => (isIn(list, { since: '1.2' }) ? undefined : -1);
 
 const digit = (isOn: boolean | undefined) => (isOn ? '1' : '0');
-/** From 1.1 on, a number that nothing has is no longer the same as one that is off. */
+/**
+ * Encodes binary signals as a string. Unused numbers are `-`, because SXL 1.1 and later distinguish
+ * them from signals that are off.
+ */
 const contacts = (all: readonly Contact[], of: (one: Contact) => boolean | undefined) =>
   charactersOf(all, (one) => digit(of(one)), '-');
 const forcedOf = (all: readonly Contact[]) => contacts(all, ({ isForced }) => isForced);
 
-/** A site has one intersection, and 0 stands for all of a site. */
+/** Intersection number 0 means all intersections of a site. A Greenwave site has exactly one. */
 const ALL = '0';
 const ofPosition =
   (is: (position: NonNullable<Controller['position']>) => boolean): Read =>
@@ -89,7 +97,10 @@ const ofDetector =
     return (traffic && of(traffic)) ?? unmeasured(controller, asked);
   };
 const start: Read = ({ count }, { intervalMs }) => timestampOf(count(intervalMs).startMs);
-/** One value for each detector; -1 stands for none. */
+/**
+ * Creates a reader for a comma-separated list with one value per detector logic, or -1 if
+ * unmeasured.
+ */
 const ofDetectors =
   (of: (traffic: Traffic) => number | undefined): Read =>
   ({ count, detectors }, { intervalMs }) => {
@@ -115,19 +126,25 @@ const planList =
   ({ plans }) =>
     plans.length === 0 ? undefined : plans.map(of).join(',');
 
-/** Whether somebody works at the cabinet’s panel or on its web page: there is none. */
+/**
+ * Login status of the operator panel and the web interface. Greenwave has neither login, so no user
+ * is ever reported.
+ */
 const login: StatusRow['values'] = {
   user: (_, { list }) => (isIn(list, { since: '1.1' }) ? 0 : 'nobody'),
   status: upTo('1.0.15', () => 'logout'),
 };
 
-const PER_SITE = 'Intersection 0: a site has one.';
+const PER_SITE = 'The intersection number is always 0, because each site has one intersection.';
 
 export const statuses: Readonly<Record<string, StatusRow>> = {
   S0001: {
     of: 'controller',
-    title: 'Signal groups',
-    how: 'What the lamps show, by the numbers of the groups. In ordered yellow flash all have `c`, also those that flash red or are dark then. The counters are those of the common cycle and of the intersection.',
+    title: 'Signal group status',
+    how:
+      'The state of each signal group, ordered by group number. During a yellow flash override, all ' +
+      'groups report `c`, including those that flash red or are dark. The base cycle counter is common ' +
+      'to the district, and the cycle counter is local to the intersection.',
     values: {
       signalgroupstatus: ({ groups, position }) =>
         position && charactersOf(groups, (group) => letterOf(group, position), 'a'),
@@ -138,14 +155,14 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0002: {
     of: 'controller',
-    title: 'Detector logics',
-    how: 'Whether vehicles are there, by the numbers of the lanes’ detectors.',
+    title: 'Detector logic status',
+    how: 'Vehicle presence in each lane, ordered by detector number.',
     values: { detectorlogicstatus: ({ detectors }) => contacts(detectors, ({ isOn }) => isOn) },
   },
   S0003: {
     of: 'controller',
-    title: 'Inputs',
-    how: 'Push buttons by their `callNumber`, preemptions by 128 and their `preemptNumber`.',
+    title: 'Input status',
+    how: 'A push button has the input number `callNumber`, and a preemption has 128 + `preemptNumber`.',
     values: {
       inputstatus: ({ inputs }) => contacts(inputs, ({ isOn }) => isOn),
       extendedinputstatus: upTo('1.1', () => ''),
@@ -153,8 +170,8 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0004: {
     of: 'controller',
-    title: 'Outputs',
-    how: 'Those that were ordered.',
+    title: 'Output status',
+    how: 'The outputs that have been set by an override.',
     values: {
       outputstatus: ({ outputs }) => contacts(outputs, ({ isOn }) => isOn),
       extendedoutputstatus: upTo('1.1', () => ''),
@@ -162,8 +179,8 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0005: {
     of: 'controller',
-    title: 'Starting',
-    how: 'From flashing or dark until the first green.',
+    title: 'Controller starting',
+    how: 'True from the end of flashing or dark mode until the first green.',
     values: {
       status: ofPosition((position) => position === 'startup'),
       statusByIntersection: from('1.2', ({ position }) =>
@@ -176,18 +193,18 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0006: {
     of: 'controller',
     title: 'Emergency route',
-    how: 'Preemptions that stand.',
+    how: 'The active preemption, if any.',
     values: {
       status: ({ routes }) => routes.length > 0,
-      // Before 1.2 there was no number for none.
+      // Before SXL 1.2, 0 (no route) is not a valid value, so the last active route is reported.
       emergencystage: ({ routes: [route], lastRoute }, { list }) =>
         route ?? (isIn(list, { since: '1.2' }) ? 0 : lastRoute),
     },
   },
   S0007: {
     of: 'controller',
-    title: 'Switched on',
-    how: `False while it is dark by order. ${PER_SITE}`,
+    title: 'Controller switched on',
+    how: `False while a dark mode override is active. ${PER_SITE}`,
     values: {
       intersection: () => ALL,
       status: ofPosition((position) => position !== 'dark'),
@@ -197,7 +214,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0008: {
     of: 'controller',
     title: 'Manual control',
-    how: 'True while a stage stands by order.',
+    how: 'True while an override holds a stage.',
     values: {
       intersection: () => ALL,
       status: ({ isManual }) => isManual,
@@ -207,7 +224,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0009: {
     of: 'controller',
     title: 'Fixed-time control',
-    how: 'True while it is ordered.',
+    how: 'True while a fixed-time override is active.',
     values: {
       intersection: () => ALL,
       status: ({ isFixed }) => isFixed,
@@ -217,7 +234,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0010: {
     of: 'controller',
     title: 'Isolated control',
-    how: 'True unless it keeps step with the district.',
+    how: 'True unless the intersection is coordinated with the district.',
     values: {
       intersection: () => ALL,
       status: ({ isCoordinated }) => isCoordinated !== true,
@@ -227,7 +244,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0011: {
     of: 'controller',
     title: 'Yellow flash',
-    how: `True while it is ordered. Flashing after a fault is S0020 and an alarm. ${PER_SITE}`,
+    how:
+      'True while a yellow flash override is active. Flashing caused by a fault is reported by S0020 ' +
+      `and an alarm. ${PER_SITE}`,
     values: {
       intersection: () => ALL,
       status: ofPosition((position) => position === 'flash'),
@@ -237,7 +256,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0012: {
     of: 'controller',
     title: 'All red',
-    how: 'True while every lamp is red.',
+    how: 'True while all signal groups show red.',
     values: {
       intersection: () => ALL,
       status: ({ groups, position }) => position && groups.every(({ lamp }) => lamp === 'red'),
@@ -247,13 +266,13 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0013: {
     of: 'controller',
     title: 'Police key',
-    how: 'Always 0: S0007, S0008 and S0011 show what people have ordered.',
+    how: 'Always 0. Operator overrides are reported by S0007, S0008 and S0011.',
     values: { intersection: () => ALL, status: () => 0 },
   },
   S0014: {
     of: 'controller',
-    title: 'Time plan',
-    how: 'The number of the plan in force. 253 stands for one that the leader has computed.',
+    title: 'Current time plan',
+    how: 'The number of the active plan, or 253 for a plan that the leader has computed.',
     values: {
       status: ({ plan }) => plan,
       source: from('1.1', ({ isPlanOrdered }) => (isPlanOrdered ? 'forced' : 'calendar_clock')),
@@ -261,26 +280,26 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0015: {
     of: 'controller',
-    title: 'Traffic situation',
-    how: 'Always 1: the leader chooses the plan of all intersections by the measured traffic.',
+    title: 'Current traffic situation',
+    how: 'Always 1. The leader selects the plan for all intersections based on measured traffic.',
     values: { status: () => 1, source: from('1.1', () => 'control_block') },
   },
   S0016: {
     of: 'controller',
     title: 'Number of detector logics',
-    how: 'Those of S0002.',
+    how: 'The number of detector logics reported by S0002.',
     values: { number: ({ detectors }) => detectors.length },
   },
   S0017: {
     of: 'controller',
     title: 'Number of signal groups',
-    how: 'Those of S0001.',
+    how: 'The number of signal groups reported by S0001.',
     values: { number: ({ groups }) => groups.length },
   },
   S0018: {
     of: 'controller',
     title: 'Number of time plans',
-    how: 'Those of S0022.',
+    how: 'The number of time plans listed by S0022.',
     until: '1.1',
     values: { number: ({ plans }) => plans.length },
   },
@@ -293,7 +312,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0020: {
     of: 'controller',
     title: 'Control mode',
-    how: '`failure` while lamps flash without an order; `standby` by order.',
+    how:
+      '`failure` if the signals flash without an override; `standby` during a yellow flash or dark ' +
+      'mode override.',
     values: {
       intersection: () => ALL,
       controlmode: ({ position }) => position && MODES[position],
@@ -302,7 +323,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0021: {
     of: 'controller',
     title: 'Forced detector logics',
-    how: 'By an operator or by M0008.',
+    how: 'The detector logics that are forced by an operator or by M0008.',
     values: {
       detectorlogics: ({ detectors }) =>
         charactersOf(detectors, ({ isForced }) => digit(isForced), '0'),
@@ -311,14 +332,16 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0022: {
     of: 'controller',
     title: 'List of time plans',
-    how: 'The plans of the district file.',
+    how: 'The plans defined in the district file.',
     since: '1.0.13',
     values: { status: planList(({ number }) => `${number}`) },
   },
   S0023: {
     of: 'controller',
     title: 'Dynamic bands',
-    how: 'Band 1 is the first stage of a plan, and so on; its extension is what M0014 has added to the green.',
+    how:
+      'The green extension that M0014 has set for each band. Band 1 is the first stage of a plan, ' +
+      'band 2 the second, and so on.',
     since: '1.0.13',
     values: {
       status: ({ plans }) =>
@@ -332,14 +355,14 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0024: {
     of: 'controller',
     title: 'Offsets',
-    how: 'Those of the plans, at this intersection.',
+    how: 'The offset of this intersection in each plan.',
     since: '1.0.13',
     values: { status: planList(({ number, offsetS }) => `${number}-${Math.round(offsetS)}`) },
   },
   S0025: {
     of: 'group',
-    title: 'Time of green and of red',
-    how: 'The earliest and the latest time that the running plan allows, and the likely one.',
+    title: 'Time-of-green and time-of-red',
+    how: 'The earliest, latest and most likely times of the next green and the next red under the active plan.',
     values: {
       minToGEstimate: estimate('nextGreen', 'minMs'),
       maxToGEstimate: estimate('nextGreen', 'maxMs'),
@@ -353,43 +376,47 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0026: {
     of: 'controller',
-    title: 'Week table',
-    how: 'The one of M0016. Until that is ordered, it is made of the hours and days of the plans in the district file.',
+    title: 'Week time table',
+    how:
+      'The week time table set by M0016. By default, it is derived from the plan hours and days in the ' +
+      'district file.',
     since: '1.0.13',
     values: { status: ({ timetable }) => weekTable(timetable) },
   },
   S0027: {
     of: 'controller',
     title: 'Time tables',
-    how: 'The same, for each kind of day.',
+    how:
+      'The time tables set by M0017. By default, each distinct daily schedule in the district file is ' +
+      'one time table.',
     since: '1.0.13',
     values: { status: ({ timetable }) => dayTables(timetable) },
   },
   S0028: {
     of: 'controller',
     title: 'Cycle times',
-    how: 'Those of the plans.',
+    how: 'The cycle time of each plan.',
     since: '1.0.13',
     values: { status: planList(({ number, cycleS }) => `${number}-${Math.round(cycleS)}`) },
   },
   S0029: {
     of: 'controller',
     title: 'Forced inputs',
-    how: 'By an operator, by M0006 or by M0019.',
+    how: 'The inputs that are forced by an operator, by M0006 or by M0019.',
     since: '1.0.13',
     values: { status: ({ inputs }) => forcedOf(inputs) },
   },
   S0030: {
     of: 'controller',
     title: 'Forced outputs',
-    how: 'By an operator or by M0020.',
+    how: 'The outputs that are forced by an operator or by M0020.',
     since: '1.0.15',
     values: { status: ({ outputs }) => forcedOf(outputs) },
   },
   S0031: {
     of: 'controller',
-    title: 'Sensitivity of loops',
-    how: 'Those that M0021 ordered.',
+    title: 'Loop detector sensitivity',
+    how: 'The sensitivity levels set by M0021.',
     since: '1.0.15',
     values: {
       status: ({ detectors }) =>
@@ -403,7 +430,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0032: {
     of: 'controller',
     title: 'Coordinated control',
-    how: '`centralized` while it keeps step with the district: the clock of the cluster is the common one.',
+    how:
+      '`centralized` while the intersection is coordinated with the district, using cluster time as ' +
+      'the common time base.',
     since: '1.1',
     values: {
       intersection: () => ALL,
@@ -413,8 +442,8 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0033: {
     of: 'controller',
-    title: 'Signal priority',
-    how: 'What became of the requests of M0022. `completed`: the green came.',
+    title: 'Signal priority status',
+    how: 'The state of each M0022 request. `completed` means that the signal group received green.',
     since: '1.1',
     values: {
       status: ({ priorities }) =>
@@ -427,40 +456,40 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0034: {
     of: 'controller',
-    title: 'Time limit of dynamic bands',
-    how: 'As set by M0023.',
+    title: 'Timeout for dynamic bands',
+    how: 'The timeout set by M0023.',
     since: '1.1',
     values: { status: ({ bandTimeoutM }) => bandTimeoutM },
   },
   S0035: {
     of: 'controller',
     title: 'Emergency routes',
-    how: 'Preemptions that stand.',
+    how: 'All active preemptions.',
     since: '1.2',
     values: { emergencyroutes: ({ routes }) => routes.map((route) => ({ id: `${route}` })) },
   },
   S0091: {
     of: 'controller',
-    title: 'Operator at the panel',
-    how: 'Always nobody: there is no panel.',
+    title: 'Operator panel login',
+    how: 'Always reports no user, because there is no operator panel.',
     values: login,
   },
   S0092: {
     of: 'controller',
-    title: 'Operator on the web page',
-    how: 'Always nobody: the page of a running district only shows.',
+    title: 'Web interface login',
+    how: 'Always reports no user, because the web UI of a running district is read-only.',
     values: login,
   },
   S0095: {
     of: 'controller',
     title: 'Version',
-    how: 'Greenwave and its version.',
+    how: 'The product name and version of Greenwave.',
     values: { status: ({ version }) => version },
   },
   S0096: {
     of: 'controller',
     title: 'Date and time',
-    how: 'By the clock with which the site stamps its messages.',
+    how: 'The time on the clock that the site uses for message timestamps.',
     values: {
       year: clockPart(0, 4),
       month: clockPart(5, 7),
@@ -473,7 +502,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0097: {
     of: 'controller',
     title: 'Checksum of traffic parameters',
-    how: 'SHA-256 of what S0098 tells.',
+    how: 'The SHA-256 checksum of the configuration that S0098 returns.',
     since: '1.0.15',
     values: {
       checksum: ({ parameters }) => parameters.sha256,
@@ -483,7 +512,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0098: {
     of: 'controller',
     title: 'Traffic parameters',
-    how: 'The intersection and its plans, as in the district file.',
+    how: 'The intersection and its plans, as defined in the district file.',
     since: '1.0.15',
     values: {
       config: ({ parameters }) => parameters.base64,
@@ -493,61 +522,61 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
   S0201: {
     of: 'detector',
-    title: 'Vehicles',
-    how: 'Counted where vehicles leave the lane.',
+    title: 'Number of vehicles',
+    how: 'Vehicles are counted as they leave the lane.',
     isCounted: true,
     values: { starttime: start, vehicles: ofDetector(({ vehicles }) => vehicles) },
   },
   S0202: {
     of: 'detector',
     title: 'Speed',
-    how: 'Of detectors that measure it, such as cameras and radar.',
+    how: 'Available only from detectors that measure speed, such as cameras and radar.',
     isCounted: true,
     values: { starttime: start, speed: ofDetector(({ speedKmh }) => speedKmh) },
   },
   S0203: {
     of: 'detector',
     title: 'Occupancy',
-    how: 'Share of the time in which the detector was occupied.',
+    how: 'The percentage of the time during which the detector was occupied.',
     isCounted: true,
     values: { starttime: start, occupancy: ofDetector(({ occupancy }) => occupancy) },
   },
   S0204: {
     of: 'detector',
     title: 'Vehicles by class',
-    how: 'Sensors tell Greenwave no classes.',
+    how: 'Sensors do not report vehicle classes to Greenwave.',
     isCounted: true,
     isRefused: true,
     values: { starttime: start, ...classes(unmeasured) },
   },
   S0205: {
     of: 'controller',
-    title: 'Vehicles at all detectors',
-    how: 'As S0201; -1 where nothing is measured.',
+    title: 'Number of vehicles, all detectors',
+    how: 'The S0201 count of each detector, or -1 if it is not measured.',
     since: '1.0.14',
     isCounted: true,
     values: { start, vehicles: ofDetectors(({ vehicles }) => vehicles) },
   },
   S0206: {
     of: 'controller',
-    title: 'Speed at all detectors',
-    how: 'As S0202; -1 where nothing is measured.',
+    title: 'Speed, all detectors',
+    how: 'The S0202 speed of each detector, or -1 if it is not measured.',
     since: '1.0.14',
     isCounted: true,
     values: { start, speed: ofDetectors(({ speedKmh }) => speedKmh) },
   },
   S0207: {
     of: 'controller',
-    title: 'Occupancy of all detectors',
-    how: 'As S0203; -1 where nothing is measured.',
+    title: 'Occupancy, all detectors',
+    how: 'The S0203 occupancy of each detector, or -1 if it is not measured.',
     since: '1.0.14',
     isCounted: true,
     values: { start, occupancy: ofDetectors(({ occupancy }) => occupancy) },
   },
   S0208: {
     of: 'controller',
-    title: 'Vehicles by class at all detectors',
-    how: 'Always -1, not measured: sensors tell Greenwave no classes.',
+    title: 'Vehicles by class, all detectors',
+    how: 'Always -1 (not measured), because sensors do not report vehicle classes to Greenwave.',
     since: '1.0.14',
     isCounted: true,
     isRefused: true,
@@ -555,7 +584,10 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   },
 };
 
-/** How to read a value, if this version of the list has it for this kind of component. */
+/**
+ * Returns the reader for a status value, or undefined if the SXL version does not define the value
+ * for this component type.
+ */
 export const readerOf = (
   list: ListVersion,
   {

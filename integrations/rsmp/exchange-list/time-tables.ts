@@ -1,10 +1,13 @@
 /**
- * The week table and the time tables of the list, as statuses tell them (S0026, S0027) and commands
- * set them (M0016, M0017).
+ * Formats and parses the week time table and the daily time tables of the SXL (statuses S0026 and
+ * S0027, commands M0016 and M0017).
  */
 import type { Switching, WeekTables } from './controller.ts';
 
-/** Tables for the switchings of each day from Monday on: days with the same hours share one. */
+/**
+ * Builds time tables from the entries of each day of the week, Monday first. Days with identical
+ * entries share a table.
+ */
 export const sharedTables = (days: readonly (readonly Switching[])[]): WeekTables => {
   const texts = days.map((day) => JSON.stringify(day));
   const kinds = [...new Set(texts)];
@@ -14,11 +17,14 @@ export const sharedTables = (days: readonly (readonly Switching[])[]): WeekTable
   };
 };
 
-/** `0-1,1-1,…`: day (0 is Monday) and table. */
+/** Formats the week time table as `day-table` pairs, such as `0-1,1-1`. Day 0 is Monday. */
 export const weekTable = ({ week }: WeekTables): string =>
   week.map((table, day) => `${day}-${table}`).join(',');
 
-/** `1-2-7-30,…`: table, plan (0: none by the clock), hour and minute. */
+/**
+ * Formats the time tables as `table-plan-hour-minute` entries, such as `1-2-7-30`. Plan 0 means
+ * that no plan is scheduled.
+ */
 export const dayTables = ({ tables }: WeekTables): string =>
   tables
     .flatMap(({ number, switches }) =>
@@ -28,7 +34,10 @@ export const dayTables = ({ tables }: WeekTables): string =>
     )
     .join(',');
 
-/** The rows of such a text as numbers; undefined if it is not like this. */
+/**
+ * Parses comma-separated rows of hyphen-separated integers. Returns undefined if the text is
+ * malformed or a value exceeds its column's limit.
+ */
 const rowsOf = (text: string, limits: readonly number[]): number[][] | undefined => {
   const rows = text
     .split(',')
@@ -40,7 +49,10 @@ const rowsOf = (text: string, limits: readonly number[]): number[][] | undefined
   return rows.length > 0 && rows.every(isRow) ? rows.map((row) => row.map(Number)) : undefined;
 };
 
-/** The tables with other days, by the text of a week table; undefined if it is none. */
+/**
+ * Applies a week time table (M0016) to the existing tables. Returns undefined if the text is
+ * malformed.
+ */
 export const withWeekTable = (before: WeekTables, text: string): WeekTables | undefined => {
   const rows = rowsOf(text, [6, 255]);
   if (!rows) return undefined;
@@ -49,7 +61,9 @@ export const withWeekTable = (before: WeekTables, text: string): WeekTables | un
   return { ...before, week };
 };
 
-/** The tables with those that a text of time tables names, in place of theirs. */
+/**
+ * Replaces the time tables that the text (M0017) lists. Returns undefined if the text is malformed.
+ */
 export const withDayTables = (before: WeekTables, text: string): WeekTables | undefined => {
   const rows = rowsOf(text, [255, 255, 23, 59]);
   if (!rows || rows.some(([table]) => table === 0)) return undefined;

@@ -1,9 +1,9 @@
-/** How values stand in messages: texts, but for lists. */
+/** Encodes values for RSMP messages, in which every value except an array is a string. */
 
-/** Null: the value is not known. */
+/** An encoded status value, or null if the value is unknown. */
 export type Value = string | readonly Readonly<Record<string, string>>[] | null;
 
-/** What a status may be read as. */
+/** A status value before encoding. */
 export type Raw =
   | string
   | number
@@ -17,7 +17,7 @@ export const toValue = (raw: Raw): Value => {
   return typeof raw === 'number' ? `${Math.round(raw)}` : raw;
 };
 
-/** `2026-12-24T12:00:00.000Z` */
+/** Formats an RSMP timestamp, such as `2026-12-24T12:00:00.000Z`. */
 export const timestampOf = (ms: number): string => new Date(ms).toISOString();
 
 interface Numbered {
@@ -25,7 +25,8 @@ interface Numbered {
 }
 
 /**
- * One character for each number from 1 to the highest; `gap` stands for numbers that nothing has.
+ * Encodes one character for each number from 1 to the highest in use. Unused numbers are encoded as
+ * `gap`.
  */
 export const charactersOf = <T extends Numbered>(
   things: readonly T[],

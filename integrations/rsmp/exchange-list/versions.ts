@@ -1,27 +1,28 @@
 /**
- * The versions of the traffic light exchange list and of the core protocol that a site can speak. A
- * list names statuses, commands and alarms; both sides of a connection must have the same one.
+ * The supported versions of the RSMP core protocol and of the signal exchange list (SXL) for
+ * traffic light controllers. The SXL defines statuses, commands and alarms, and both ends of a
+ * connection must use the same SXL version.
  */
 
-/** In their order. */
+/** Supported SXL versions, oldest first. */
 export const LIST_VERSIONS = [
   ...(['1.0.7', '1.0.8', '1.0.9', '1.0.10', '1.0.13', '1.0.14', '1.0.15'] as const),
   ...(['1.1', '1.2', '1.2.1'] as const),
 ] as const;
 export type ListVersion = (typeof LIST_VERSIONS)[number];
 
-/** In their order. */
+/** Supported core protocol versions, oldest first. */
 export const CORE_VERSIONS = ['3.1.2', '3.1.3', '3.1.4', '3.1.5', '3.2', '3.2.1', '3.2.2'] as const;
 export type CoreVersion = (typeof CORE_VERSIONS)[number];
 
-/** `1.1.0` and `1.1` are one version. */
+/** Strips a zero patch number, so that `1.1.0` equals `1.1`. */
 const plain = (version: string): string => version.replace(/^(\d+\.\d+)\.0$/, '$1');
 
-/** The version that a text names, if it is known. */
+/** Parses an SXL version. Returns undefined if the version is not supported. */
 export const listVersionOf = (text: string): ListVersion | undefined =>
   LIST_VERSIONS.find((known) => known === plain(text));
 
-/** When something is in the list: from one version on, up to another. */
+/** An inclusive range of SXL versions. */
 export interface Span {
   readonly since?: ListVersion;
   readonly until?: ListVersion;
@@ -34,12 +35,14 @@ export const isIn = (list: ListVersion, { since = '1.0.7', until = '1.2.1' }: Sp
 
 export const isSameVersion = (a: string, b: string): boolean => plain(a) === plain(b);
 
-/** The latest version of the core that both sides speak. `ours` are in their order. */
+/**
+ * Returns the latest core version that both sides support. `supported` must be sorted oldest first.
+ */
 export const latestCommon = (
   ours: readonly CoreVersion[],
   offered: readonly string[],
 ): CoreVersion | undefined =>
   ours.findLast((known) => offered.some((one) => isSameVersion(one, known)));
 
-/** The core can say that a value is unknown, instead of giving one. */
+/** True if the core version allows null as the value of an unknown status. */
 export const hasUnknown = (core: CoreVersion): boolean => core !== '3.1.2';

@@ -1,6 +1,6 @@
 /**
- * Blocks of 16 numbers, as M0012 and M0013 have them: `3,4134,65;12,1,4` sets and unsets numbers by
- * the bits of two values, counted from the first one on.
+ * Parses the 16-bit blocks of M0012 and M0013, such as `3,4134,65;12,1,4`. Each block consists of a
+ * start number, a bit mask of the numbers to set and a bit mask of the numbers to unset.
  */
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 
@@ -20,7 +20,8 @@ export const readBits = (text: string): Bits => {
   const strange = blocks.find((block) => !BLOCK.test(block));
   if (strange !== undefined || blocks.length === 0) {
     throw new OperatorError(
-      `"${strange ?? text}" is not like 3,4134,65: first number, bits to set, bits to unset`,
+      `Invalid block "${strange ?? text}": expected start number, bits to set and bits to unset, ` +
+        'such as 3,4134,65',
     );
   }
   const numbers = (first: number, bits: number) =>

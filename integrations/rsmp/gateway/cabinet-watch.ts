@@ -1,6 +1,6 @@
 /**
- * Watches the cabinet of an intersection on this host: what its lamps show, and what its sensors see.
- * Both come over the local sockets that nodes use. A cabinet that is on another host stays unknown.
+ * Monitors the lamp states and sensor readings of an intersection through the same local sockets
+ * that nodes use. A cabinet on another host cannot be monitored.
  */
 import { connect, type Socket } from 'node:net';
 import { cabinetSocket, sensorSocket } from '../../../cabinet/address.ts';
@@ -12,16 +12,16 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { sensorsAt } from '../../../runtime/sensor-socket.ts';
 
-/** The pause between two attempts to reach the lamp driver. In milliseconds. */
+/** Delay between attempts to connect to the lamp driver. */
 const AGAIN_MS = 2_000;
 
 interface Listener {
-  /** Undefined when the lamp driver is gone. */
+  /** Called with the lamp states, or with undefined when the lamp driver disconnects. */
   readonly lamps: (lamps: Lamps | undefined) => void;
   readonly readings: (read: Read) => void;
 }
 
-/** Returns a function that ends it. */
+/** Starts monitoring the cabinet. Returns a function that stops the monitoring. */
 export const watchCabinet = (
   district: District,
   intersection: Intersection,

@@ -1,6 +1,7 @@
 /**
- * Carries out the commands of the exchange list: each becomes what an operator would order with
- * `greenwave plan`, `preempt` or `priority`, and goes the same way through the log.
+ * Executes SXL commands. Each is translated into the command that an operator would submit with
+ * `greenwave plan`, `preempt` or `priority`, and is committed to the replicated log in the same
+ * way.
  */
 import { isLampOrder } from '../../../machines/replicated-state/orders.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
@@ -20,11 +21,14 @@ import type { SecurityCodes } from './security-codes.ts';
 import { daysByOrder, weekByOrder } from './timetables.ts';
 
 const MINUTE_MS = 60_000;
-/** The longest preemption that the district takes. In seconds. */
+/** Maximum preemption duration that the district accepts. */
 const ROUTE_S = 600;
-/** How long a restart takes, with the end of the greens. In milliseconds. */
+/** Duration of the restart sequence, including the time needed to end the current greens. */
 const RESTART_MS = 60_000;
-/** How long a bus may be on its way that gives no time of arrival, and how late it may be. In seconds. */
+/**
+ * Default estimated time of arrival of a priority vehicle, and the extra time allowed for a late
+ * arrival.
+ */
 const ETA_S = 30;
 const LATE_S = 30;
 
@@ -33,13 +37,13 @@ export interface Place {
   readonly view: IntersectionView;
   readonly names: SiteNames;
   readonly state: () => State;
-  /** Resolves when the district has agreed. */
+  /** Submits a command to the district and resolves when it is committed. */
   readonly commit: (command: Command) => Promise<unknown>;
-  /** How long inputs and detectors stay forced. In milliseconds. */
+  /** How long inputs and detector logics stay forced. */
   readonly forcedMs: number;
   readonly priorities: PriorityRequests;
   readonly codes: SecurityCodes | undefined;
-  /** Sets the clock of the site. */
+  /** Sets the site's clock. */
   readonly setClock: (ms: number) => void;
   readonly setBandTimeout: (minutes: number) => void;
 }
@@ -55,7 +59,7 @@ type Given = Omit<Order, 'intersection'>;
 const give = ({ commit, view }: Place, order: Given) =>
   commit({ kind: 'order.give', intersection: view.intersection.id, ...order });
 
-/** Ends an order if it stands. */
+/** Cancels an override if it is active. */
 const end = async ({ commit, view }: Place, { order, of }: Pick<Given, 'order' | 'of'>) => {
   const isIt = (one: Order) => one.order === order && (of === undefined || one.of === of);
   if (!view.orders().some(isIt)) return;
@@ -68,7 +72,7 @@ const force = (place: Place, order: 'sensor' | 'input' | 'output', of: string, o
 
 const inputBy = ({ view: { inputs } }: Place, number: number): Input =>
   inputs.find((one) => one.number === number) ??
-  refuse(`Unknown input ${number}; there are ${inputs.map((one) => one.number).join(',')}`);
+  refuse(`Unknown input ${number}; available inputs: ${inputs.map((one) => one.number).join(',')}`);
 
 const detectorBy = ({ view: { detectors } }: Place, number: number): DetectorLogic =>
   detectors.find((one) => one.number === number) ?? refuse(`Unknown detector logic ${number}`);
@@ -77,7 +81,7 @@ const groupBy = ({ view: { own, intersection } }: Place, number: number): string
   intersection.groups.find(({ id }) => own.groups.get(id) === number)?.id ??
   refuse(`Unknown signal group ${number}`);
 
-/** Calls once for an earlier green, as a bus does. */
+/** Submits a single priority request for a signal group, like the request of a bus. */
 const favour = ({ view, commit }: Place, group: string) => {
   const { id: intersection } = view.intersection;
   const id = `rsmp:${digestOf([intersection, group, view.nowMs()])}`;
@@ -99,14 +103,14 @@ const requestPriority: Carry = async (place, values) => {
   const known = priorities.find(id);
   if (type !== 'new' && !known) refuse(`Unknown priority request ${id}`);
   if (type === 'cancel') return priorities.end(id, 'completed', nowMs);
-  if (type === 'new' && known) refuse(`Priority request ${id} exists already`);
+  if (type === 'new' && known) refuse(`Priority request ${id} already exists`);
   if (priorities.isFull) refuse('Too many priority requests');
   const component = signalGroupId === undefined ? undefined : names.componentOf(signalGroupId);
   const group =
     known?.group ??
     (component?.kind === 'group' ? groupBy(place, component.number) : undefined) ??
     (inputId === undefined ? undefined : inputBy(place, Number(inputId)).group) ??
-    refuse('Name the movement by its signalGroupId or inputId');
+    refuse('A priority request must identify the movement by signalGroupId or inputId');
   const etaS = eta === undefined ? ETA_S : Number(eta);
   priorities.add(id, group, { nowMs, etaS });
   const { id: intersection } = view.intersection;
@@ -124,7 +128,7 @@ export const carriers: Readonly<Record<ServedCommand, Carry>> = {
   M0001: async (place, { status, timeout = '0', intersection = '0' }) => {
     const { own } = place.view;
     if (!['0', '1', `${own.device}`].includes(intersection)) {
-      refuse(`Unknown intersection ${intersection}: this site has one`);
+      refuse(`Unknown intersection ${intersection}: this site has only one intersection`);
     }
     if (status === 'NormalControl') {
       for (const order of ['flash', 'dark', 'stage'] as const) await end(place, { order });
@@ -142,9 +146,10 @@ export const carriers: Readonly<Record<ServedCommand, Carry>> = {
         : leadersChoice(planning(place)),
     ),
   M0003: (_, { status, traficsituation }) => {
-    if (status === 'True' && traficsituation !== '1') refuse('There is only traffic situation 1');
+    if (status === 'True' && traficsituation !== '1')
+      refuse('Only traffic situation 1 is supported');
   },
-  // The site closes its connection after the answer.
+  // The site closes its connection after it has sent the command response.
   M0004: async (place) => {
     const isOrdered = place.view.orders().some(isLampOrder);
     if (!isOrdered) await give(place, { order: 'flash', untilMs: Date.now() + RESTART_MS });
@@ -240,7 +245,7 @@ export const carriers: Readonly<Record<ServedCommand, Carry>> = {
       ? force(place, 'input', of, inputValue === 'True')
       : end(place, { order: 'input', of });
   },
-  // The list has True for the release.
+  // For M0020, the SXL defines `False` as force and `True` as release.
   M0020: (place, { status, output = '', outputValue }) =>
     status === 'False'
       ? force(place, 'output', output, outputValue === 'True')
@@ -249,7 +254,8 @@ export const carriers: Readonly<Record<ServedCommand, Carry>> = {
     const levels = status.split(',').map((one) => /^\s*(\d{1,3})-(\d{1,3})\s*$/.exec(one));
     for (const level of levels) {
       const [, number, value] =
-        level ?? refuse(`"${status}" is not like 1-50: loop and sensitivity`);
+        level ??
+        refuse(`Invalid sensitivity "${status}": expected loop number and level, such as 1-50`);
       const { of } = detectorBy(place, Number(number));
       await give(place, { order: 'sensitivity', of, value: Number(value) });
     }
@@ -258,7 +264,7 @@ export const carriers: Readonly<Record<ServedCommand, Carry>> = {
   M0023: ({ setBandTimeout }, { status }) => setBandTimeout(Number(status)),
   M0103: ({ codes }, { status, oldSecurityCode = '', newSecurityCode = '' }) => {
     const level = status === 'Level1' ? 1 : 2;
-    if (!codes) return refuse('There is no file of security codes');
+    if (!codes) return refuse('No security code file is configured');
     const refusal = codes.refusal(level, oldSecurityCode);
     if (refusal !== undefined) refuse(refusal);
     codes.change(level, newSecurityCode);

@@ -1,7 +1,7 @@
 /**
- * The detector logics of an intersection: one for each lane of the district file, with the number of
- * its stop-line detector. A file that describes no lanes has one for each approach from which
- * movements come, in their order.
+ * Derives the detector logics of an intersection. Each lane in the district file is one detector
+ * logic, with the number of its stop-line detector. If the file defines no lanes, each approach is
+ * one detector logic, numbered in the order of the movements.
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -9,7 +9,7 @@ import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts'
 
 export interface DetectorLogic {
   readonly number: number;
-  /** The lane or approach, by which orders name all that senses there. */
+  /** Id of the lane or approach. Overrides use this id to address all sensors there. */
   readonly of: string;
   readonly groups: readonly string[];
 }
@@ -33,7 +33,7 @@ export const detectorLogics = (
   return [...new Set(from)].map((of, k) => logic(of, k + 1));
 };
 
-/** The detector logic to which a reading belongs. */
+/** Returns the detector logic to which a sensor reading belongs. */
 export const logicOf = (
   logics: readonly DetectorLogic[],
   reading: Reading,

@@ -1,4 +1,4 @@
-/** Which alarms of the exchange list the standing alarms of a district are, at one intersection. */
+/** Maps the active alarms of a district to the SXL alarms of one intersection. */
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import {
   CROSSING_SENSOR_PREFIX,
@@ -10,7 +10,7 @@ import type { IntersectionView } from './intersection-view.ts';
 
 const MAIN: Component = { kind: 'controller', number: 0 };
 
-/** Those about the whole controller. */
+/** SXL codes of the district alarms that apply to the whole controller. */
 const CODES: Readonly<Record<string, string>> = {
   lampsLost: 'A0001',
   nodeLost: 'A0001',
@@ -34,7 +34,8 @@ export const raisedAlarms = (
 ): RaisedAlarm[] => {
   const nodes = nodesOf(view.intersection);
   return all.flatMap((alarm) => {
-    // The others tell that a node is lost, because it cannot.
+    // A lost node cannot report its own failure, so `nodeLost` is raised by its peers and names it
+    // in `about`.
     const node = alarm.alarm === 'nodeLost' ? (alarm.about ?? '') : alarm.node;
     if (!nodes.includes(node)) return [];
     const isAcknowledged = alarm.by !== undefined;
@@ -44,7 +45,10 @@ export const raisedAlarms = (
   });
 };
 
-/** A sensor is a push button, or belongs to the lane that its name contains. */
+/**
+ * Maps a sensor failure to a push button alarm, or to a detector alarm for the lane in the sensor's
+ * name.
+ */
 const sensorAlarm = (
   { about = '', reason }: DistrictAlarm,
   { own, detectors }: IntersectionView,

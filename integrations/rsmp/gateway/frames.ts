@@ -1,11 +1,17 @@
-/** Splits a connection into messages: each ends with a form feed. Lengths and speed are bounded. */
+/**
+ * Splits a byte stream into RSMP messages, which are delimited by form feeds. Limits the message
+ * size and the message rate.
+ */
 import type { Socket } from 'node:net';
 import { MESSAGE_BYTES_MAX } from '../messages/messages.ts';
 
 const FORM_FEED = 0x0c;
 
 interface Pace {
-  /** So many messages are heard in this time. The others wait, and so does who sends them. */
+  /**
+   * Maximum number of messages delivered per interval. Further messages are delayed, which applies
+   * backpressure to the sender.
+   */
   readonly most: number;
   readonly everyMs: number;
 }
@@ -15,9 +21,12 @@ export const readFrames = (
   heard: (text: string) => void,
   { most, everyMs }: Pace,
 ): void => {
-  /** Whole messages that wait for their turn, and the beginning of the next one. */
+  /** Complete messages awaiting delivery, followed by the start of the next message. */
   let held: Buffer = Buffer.alloc(0);
-  /** More of that one: put together only when its end has come. */
+  /**
+   * Further chunks of the incomplete message. They are concatenated only when its delimiter
+   * arrives.
+   */
   let parts: Buffer[] = [];
   let partBytes = 0;
   let room = most;
@@ -36,7 +45,7 @@ export const readFrames = (
     held = held.subarray(from);
   };
   const refuse = () => {
-    socket.destroy(new Error(`a message of more than ${MESSAGE_BYTES_MAX} bytes`));
+    socket.destroy(new Error(`received a message larger than ${MESSAGE_BYTES_MAX} bytes`));
   };
   const renew = () => {
     timer = undefined;

@@ -1,6 +1,6 @@
 /**
- * The inputs of an intersection by one row of numbers, as the exchange list wants them: push buttons
- * have their `callNumber`, preemptions 128 and their `preemptNumber`.
+ * Maps the inputs of an intersection to the single number range that the SXL requires. A push
+ * button has the number `callNumber`, and a preemption has 128 + `preemptNumber`.
  */
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 
@@ -9,7 +9,7 @@ const INPUT_MAX = 255;
 
 export interface Input {
   readonly number: number;
-  /** As orders name it: `call:GROUP` or `preempt:GROUP`. */
+  /** Id of the input in overrides: `call:GROUP` or `preempt:GROUP`. */
   readonly of: string;
   readonly group: string;
   readonly isPreemption: boolean;

@@ -1,6 +1,6 @@
 /**
- * Gathers what a site has to tell about one intersection: from the log and the messages that an
- * observer gets, and from the cabinet if it is on this host.
+ * Collects the state that a site reports about its intersection. The sources are the replicated
+ * log, the messages that an observer receives, and the cabinet if it is on this host.
  */
 import { createHash } from 'node:crypto';
 import { isOwnChoice } from '../../../machines/coordination/plan-selection.ts';
@@ -32,21 +32,21 @@ import { numberOfPlan, timePlans } from './time-plans.ts';
 import { presentTables } from './timetables.ts';
 import { TrafficCounts } from './traffic-counts.ts';
 
-/** Outputs have numbers in the exchange list. */
+/** Matches numeric output ids, because the SXL can only report numbered outputs. */
 const OUTPUT = /^\d{1,3}$/;
 
 export interface ViewOptions {
   readonly district: District;
   readonly intersection: Intersection;
-  /** The replicated state, as far as the gateway knows it. */
+  /** Returns the gateway's current copy of the replicated state. */
   readonly state: () => State;
-  /** The common time of the cluster in milliseconds; undefined while it is unknown. */
+  /** Returns the cluster time in milliseconds, or undefined while it is unknown. */
   readonly commonMs: () => number | undefined;
-  /** The clock with which messages are stamped. */
+  /** Returns the time on the site's clock, which is used for message timestamps. */
   readonly nowMs: () => number;
 }
 
-/** What else the gateway keeps for a site. */
+/** Site state that the gateway holds outside the intersection view. */
 export interface SiteMemory {
   readonly priorities: readonly PriorityRequest[];
   readonly bandTimeoutM: number;
@@ -73,7 +73,7 @@ export class IntersectionView {
     this.intersection = intersection;
     this.numbers = numbersOf(district);
     const own = this.numbers.intersections.get(intersection.id);
-    if (!own) throw new Error(`${intersection.id} is no intersection of ${district.name}`);
+    if (!own) throw new Error(`${intersection.id} is not an intersection of ${district.name}`);
     this.own = own;
     this.detectors = detectorLogics(intersection, own);
     this.inputs = inputsOf(own);
@@ -86,7 +86,7 @@ export class IntersectionView {
     };
   }
 
-  /** A node of the intersection tells what its lamps follow. */
+  /** Records the control mode and stage that a node of the intersection reported. */
   follow({ mode, stage }: { readonly mode: string; readonly stage?: string }): void {
     this.#mode = mode;
     this.#stage = stage ?? this.#stage;
@@ -98,13 +98,13 @@ export class IntersectionView {
   readSensors = ({ readings, stepS }: Read): void =>
     this.#counts.read(readings, stepS, this.#options.nowMs());
 
-  /** A node tells when the signals of its groups will change. */
+  /** Records a node's forecast of the next changes of its signal groups. */
   foresee(groups: readonly GroupForecast[]): void {
     const atMs = Date.now();
     for (const group of groups) this.#forecasts.set(group.group, { ...group, atMs });
   }
 
-  /** The time with which messages are stamped. */
+  /** Returns the time on the site's clock, which is used for message timestamps. */
   nowMs(): number {
     return this.#options.nowMs();
   }
@@ -113,7 +113,7 @@ export class IntersectionView {
     return isGreen(this.#position.lamps?.[group]);
   }
 
-  /** Orders that stand here. */
+  /** Returns the active overrides at this intersection. */
   orders(): Order[] {
     const { orders = [] } = this.#options.state();
     const { id } = this.intersection;
@@ -233,7 +233,7 @@ export class IntersectionView {
   }
 }
 
-/** In the time of day, where the change is counted from `fromMs`. */
+/** Converts an expected change, whose times are relative to `fromMs`, to absolute times. */
 const forecastOf = (
   { earliestMs, latestMs, likelyMs, confidence }: ExpectedChange,
   fromMs: number,

@@ -1,14 +1,15 @@
 /**
- * What the lamps of an intersection do as a whole, and since when each shows what it shows. Flashing
- * counts as ordered while the order stands, and until the lamps have followed its end.
+ * Tracks the functional position of an intersection and the time at which each lamp last changed.
+ * Flashing is not reported as a failure while an override is active, or while the lamps are
+ * returning to normal control after the override.
  */
 import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Position } from '../exchange-list/controller.ts';
 
-/** What people have ordered instead of signals. */
+/** The override that replaces normal signal control, if any. */
 export type Ordered = 'flash' | 'dark' | undefined;
 
-/** How long lamps may flash after the end of an order. In milliseconds. */
+/** How long the lamps may keep flashing after an override ends before a failure is reported. */
 const RETURN_MS = 60_000;
 
 export class LampPosition {
@@ -25,14 +26,14 @@ export class LampPosition {
     const before = this.#lamps;
     for (const [group, lamp] of Object.entries(lamps ?? {})) {
       const former = before?.[group];
-      // A protected green may go on as a permissive one.
+      // A change between protected and permissive green does not restart the green time.
       const isSame = lamp === former || (isGreen(lamp) && isGreen(former));
       if (!isSame) this.#sinceMs.set(group, nowMs);
     }
     this.#lamps = lamps;
   }
 
-  /** How long a group has shown its lamp. In seconds. */
+  /** Returns the time since the signal group's lamp last changed, in seconds. */
   sinceS(group: string, nowMs: number): number {
     return (nowMs - (this.#sinceMs.get(group) ?? nowMs)) / 1000;
   }

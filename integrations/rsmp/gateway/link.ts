@@ -1,27 +1,27 @@
 /**
- * The connection of a site to its supervisor, over TCP or TLS. It is made again and again, with longer
- * pauses while nobody is there. A supervisor that does not read is disconnected, and one that sends
- * without end is read only as fast as a site can answer.
+ * The TCP or TLS connection from a site to its supervisor. It reconnects indefinitely with
+ * exponential backoff. A supervisor that stops reading is disconnected, and incoming messages are
+ * rate-limited so that the site can keep up with its responses.
  */
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { readFrames } from './frames.ts';
 
-/** Unread bytes at which a supervisor is disconnected. */
+/** Size of the write buffer above which the supervisor is disconnected. */
 const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
-/** Messages that are read in a tenth of a second; the others wait in their pipe. */
+/** Maximum number of messages read per 100 ms. Further messages stay in the socket buffer. */
 const MESSAGES_MAX = 50;
 const PAUSE_MS = 100;
-/** The first pause before another attempt; each further one is twice as long. In milliseconds. */
+/** Initial reconnect delay. The delay doubles after each failed attempt. */
 const AGAIN_MS_MIN = 1_000;
-/** How long a connection may take. In milliseconds. */
+/** Timeout for establishing a connection. */
 const CONNECT_MS_MAX = 10_000;
 
 export interface LinkOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: ConnectionOptions;
-  /** The longest pause before another attempt. In milliseconds. */
+  /** Maximum reconnect delay. */
   readonly againMsMax: number;
   readonly opened: () => void;
   readonly closed: (reason: string) => void;
@@ -44,8 +44,11 @@ export class Link {
     const { host, port, tls, opened, heard } = this.#options;
     const socket = tls ? connectTls({ host, port, ...tls }) : connectTcp({ host, port });
     this.#socket = socket;
-    this.#reason = 'the supervisor ended the connection';
-    const limit = setTimeout(() => this.close('the supervisor does not answer'), CONNECT_MS_MAX);
+    this.#reason = 'the supervisor closed the connection';
+    const limit = setTimeout(
+      () => this.close('timed out connecting to the supervisor'),
+      CONNECT_MS_MAX,
+    );
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 30_000);
     socket.on(tls ? 'secureConnect' : 'connect', () => {
@@ -62,7 +65,7 @@ export class Link {
     });
   }
 
-  /** The supervisor speaks our language: the next break is a new one. */
+  /** Resets the reconnect delay. Call this after a successful RSMP handshake. */
   succeeded(): void {
     this.#againMs = AGAIN_MS_MIN;
   }
@@ -71,16 +74,17 @@ export class Link {
     const socket = this.#socket;
     if (!socket || socket.destroyed) return;
     socket.write(`${text}\f`);
-    if (socket.writableLength > UNREAD_BYTES_MAX) this.close('the supervisor does not read');
+    if (socket.writableLength > UNREAD_BYTES_MAX)
+      this.close('the supervisor is not reading messages');
   }
 
-  /** Ends this connection, after what was written; another one follows. */
+  /** Flushes pending writes and closes the current connection. The link then reconnects. */
   close(reason: string): void {
     const socket = this.#socket;
     if (!socket || socket.destroyed) return;
     this.#reason = reason;
     socket.end();
-    // A supervisor that does not end its side, or does not read, is not waited for.
+    // Force the socket closed if the supervisor does not close its end or has stopped reading.
     setTimeout(() => socket.destroy(), PAUSE_MS);
   }
 
@@ -93,7 +97,7 @@ export class Link {
   #again(): void {
     if (this.#isEnded) return;
     this.#options.closed(this.#reason);
-    // Sites that lost one supervisor together do not come back at the same instant.
+    // Add jitter, so that sites that lost the same supervisor do not all reconnect at once.
     const pauseMs = this.#againMs * (0.5 + Math.random() / 2);
     this.#timer = setTimeout(() => this.open(), pauseMs);
     this.#againMs = Math.min(this.#options.againMsMax, 2 * this.#againMs);

@@ -1,6 +1,6 @@
 /**
- * Keeps the memory of a site in a file, so that a control room is told what it missed also after the
- * gateway or its host was started again.
+ * Persists a site's alarms and buffered messages in a file, so that the supervisor still receives
+ * them after the gateway or its host restarts.
  */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { causeOf, writeFailure } from '../../../runtime/files/system-errors.ts';
 import type { Site } from '../session/site.ts';
 import { type SiteMemory, siteMemorySchema } from '../session/site-memory.ts';
 
-/** How often a changed memory is written, at most. In milliseconds. */
+/** Minimum interval between two writes of the state file. */
 const SAVE_MS = 5_000;
 
 const check = schemaCheck(siteMemorySchema);
@@ -21,7 +21,7 @@ export class MemoryFile {
   #savedMs = 0;
   #trouble = '';
 
-  /** `complain` hears why something cannot be kept. */
+  /** `onError` is called with a message if the file cannot be read or written. */
   constructor(folder: string, site: string, complain: (message: string) => void) {
     this.#file = join(folder, `${encodeURIComponent(site)}.json`);
     this.#complain = complain;
@@ -31,16 +31,18 @@ export class MemoryFile {
     try {
       const value: unknown = JSON.parse(readFileSync(this.#file, 'utf8'));
       if (check.isValid(value)) return value;
-      this.#complain(`${this.#file} is damaged: what it kept is lost`);
+      this.#complain(`${this.#file} is corrupt; the stored alarms and buffered messages are lost`);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT') return undefined;
-      this.#complain(`${this.#file} cannot be read, what it kept is lost: ${causeOf(error)}`);
+      this.#complain(
+        `${this.#file} cannot be read, so its alarms and buffered messages are lost: ${causeOf(error)}`,
+      );
     }
     return undefined;
   }
 
-  /** Writes what is new, if the last time was long enough ago or the site ends. */
+  /** Writes the site's state if it has changed. Writes are throttled unless `isFinal` is set. */
   save(site: Site, nowMs: number, isEnd = false): void {
     if (site.changes === this.#savedChanges || (!isEnd && nowMs < this.#savedMs + SAVE_MS)) return;
     this.#savedMs = nowMs;
@@ -56,7 +58,10 @@ export class MemoryFile {
     }
   }
 
-  /** A power cut leaves the old file or the new one. */
+  /**
+   * Replaces the file atomically, so that a power failure leaves either the old or the new
+   * contents.
+   */
   #write(text: string): void {
     const draft = `${this.#file}.new`;
     const fd = openSync(draft, 'w', 0o600);

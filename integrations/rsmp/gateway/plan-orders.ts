@@ -1,6 +1,7 @@
 /**
- * Time plans by order of a supervisor: a plan of the district file, other timings for the plan in
- * force, and the way back to the leader’s choice.
+ * Builds the log commands for a supervisor's time plan requests: activating a plan from the
+ * district file, changing the timings of the active plan, and returning plan selection to the
+ * leader.
  */
 import { changedPlan, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { isOwnChoice, releasedPlan } from '../../../machines/coordination/plan-selection.ts';
@@ -21,7 +22,10 @@ export interface Planning {
 
 const adopt = (plan: Plan): Command => ({ kind: 'plan.adopt', plan });
 
-/** The plan with this number, unless it is in force by order already. */
+/**
+ * Returns the command that activates the plan with this number, or undefined if that plan is
+ * already forced.
+ */
 export const planByNumber = (
   number: number,
   { district, numbers, state }: Planning,
@@ -29,38 +33,48 @@ export const planByNumber = (
   const filed = district.plans.find(({ id }) => numbers.plans.get(id) === number);
   if (!filed) {
     const known = district.plans.flatMap(({ id }) => numbers.plans.get(id) ?? []);
-    throw new OperatorError(`Unknown time plan ${number}; there are ${known.join(',') || 'none'}`);
+    throw new OperatorError(
+      `Unknown time plan ${number}; available plans: ${known.join(',') || 'none'}`,
+    );
   }
   const { hours: _, ...plan } = filed;
   return state.plan?.id === plan.id ? undefined : adopt(plan);
 };
 
-/** Lets the leader choose again, unless it does already. */
+/**
+ * Returns the command that hands plan selection back to the leader, or undefined if no plan is
+ * forced.
+ */
 export const leadersChoice = ({ state: { plan } }: Planning): Command | undefined =>
   plan && !isOwnChoice(plan) ? adopt(releasedPlan(plan)) : undefined;
 
 interface Change extends Planning {
-  /** `filed`: the plan of the district file from which the present one was made. */
+  /**
+   * Computes the timing changes. `configuredPlan` is the plan in the district file from which the
+   * active plan was derived.
+   */
   readonly changes: (present: Plan, filed: Plan | undefined) => Partial<PlanChanges>;
 }
 
 /**
- * The plan in force with other timings. In the exchange list 0 stands for no plan, so nothing is to
- * be changed.
+ * Returns the command that changes the timings of the active plan. Returns undefined for plan 0,
+ * which means no plan in the SXL.
  */
 export const changedByNumber = (number: number, change: Change): Command | undefined => {
   if (number === 0) return undefined;
   const { district, numbers, state, changes } = change;
   const { plan } = state;
-  if (!plan) throw new OperatorError('No time plan is in force yet');
+  if (!plan) throw new OperatorError('No time plan is active yet');
   const present = numberOfPlan(numbers, plan);
   if (number !== present) {
-    throw new OperatorError(`Time plan ${number} is not in force, but ${present}: order it first`);
+    throw new OperatorError(
+      `Time plan ${number} is not active (the active plan is ${present}); activate it first`,
+    );
   }
   const filed = district.plans.find(({ id }) => numbers.plans.get(id) === present);
   const known = intersectionsOf(state);
   const changed = changedPlan(plan, { offsets: [], splits: [], ...changes(plan, filed) }, known);
   const [problem] = checkPlan(changed, known);
-  if (problem) throw new OperatorError(`The time plan cannot be like this: ${problem.message}`);
+  if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
   return adopt(changed);
 };

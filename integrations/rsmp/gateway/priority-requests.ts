@@ -1,16 +1,22 @@
 /**
- * Requests for signal priority (M0022), and what became of them (S0033). The district decides within
- * its plan whether a green comes earlier or lasts longer; a request is over when its vehicle had
- * green.
+ * Tracks signal priority requests (M0022) and their states (S0033). The district decides, within
+ * the limits of its plan, whether to advance or extend a green. A request is completed when its
+ * signal group shows green after the vehicle's arrival.
  */
 import type { PriorityRequest } from '../exchange-list/controller.ts';
 
-/** More requests than this at one time are refused. */
+/** Maximum number of concurrent priority requests. Further requests are rejected. */
 const REQUESTS_MAX = 50;
-/** Each state lasts long enough to be told, also the last one. In milliseconds. */
+/**
+ * Minimum duration of each request state, and retention of a finished request, so that every state
+ * is reported.
+ */
 const STATE_MS_MIN = 500;
 const OVER_MS = 5_000;
-/** How long after its arrival a vehicle may wait for green. In milliseconds. */
+/**
+ * How long after its estimated arrival a vehicle may wait for green before its request becomes
+ * stale.
+ */
 const WAIT_MS = 120_000;
 
 interface Request extends PriorityRequest {
@@ -51,7 +57,9 @@ export class PriorityRequests {
     this.#all = this.#all.map((one) => (one.id === id ? { ...one, ...ended } : one));
   }
 
-  /** Follows the lamps. To be called several times a second. */
+  /**
+   * Advances the request states based on the current lamp states. Call this several times a second.
+   */
   look(nowMs: number, isGreen: (group: string) => boolean): void {
     const next = (one: Request): Request => {
       const ageMs = nowMs - one.changedMs;

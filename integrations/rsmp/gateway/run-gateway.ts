@@ -11,9 +11,12 @@ import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
 import { type Joining, type Observer, withObserver } from '../../../runtime/operator/observer.ts';
 import { SiteRunner, type SiteSettings } from './site-runner.ts';
 
-/** How often sites look for changes. In milliseconds. */
+/** Interval at which sites poll for changes. */
 const LOOK_MS = 100;
-/** How long nodes report what their lamps follow, and how often they are asked. In milliseconds. */
+/**
+ * Duration of the subscription to the nodes' signal state reports, and the interval at which it is
+ * renewed.
+ */
 const FOLLOW_MS = 60_000;
 const ASK_MS = 10_000;
 
@@ -67,6 +70,6 @@ export const runRsmpGateway = async (
     clearInterval(looking);
     for (const runner of runners) runner.close();
   });
-  // A district that is not found yet must not delay the end.
+  // Do not delay shutdown if the district has not been discovered yet.
   await Promise.race([stopped.then(() => (runners.length > 0 ? connected : undefined)), connected]);
 };

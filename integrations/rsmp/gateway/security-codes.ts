@@ -1,7 +1,7 @@
 /**
- * The security codes of the exchange list, in a file that only its owner can read: `{"1": "…", "2":
- * "…"}`. RSMP knows nothing better than codes inside messages, so they are compared in constant time,
- * never printed, and whoever guesses has to wait.
+ * Stores the two SXL security codes in a file that only its owner can read: `{"1": "…", "2": "…"}`.
+ * RSMP has no stronger authentication than codes inside messages, so the codes are compared in
+ * constant time and never logged, and repeated failures cause a temporary lockout.
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { causeOf } from '../../../runtime/files/system-errors.ts';
 
 export const INCORRECT = 'Incorrect security code';
-/** After so many wrong codes in a row none is accepted for a while. */
+/** Number of consecutive incorrect codes that triggers a temporary lockout. */
 const WRONG_MAX = 5;
 const WAIT_MS = 60_000;
 const FILE_BYTES_MAX = 4_096;
@@ -34,16 +34,19 @@ export class SecurityCodes {
   #wrong = 0;
   #waitUntilMs = 0;
 
-  /** Throws an `OperatorError` if the file is wrong, or may be read by others. */
+  /** Throws an `OperatorError` if the file is invalid or accessible to other users. */
   constructor(file: string, now: () => number = () => performance.now()) {
     this.#file = file;
     this.#now = now;
     this.#codes = readCodes(file);
   }
 
-  /** Why a code is not accepted. */
+  /**
+   * Verifies a security code. Returns the reason for rejecting it, or undefined if it is accepted.
+   */
   refusal(level: Level, given: string): string | undefined {
-    if (this.#now() < this.#waitUntilMs) return `${INCORRECT}: too many were tried, wait a minute`;
+    if (this.#now() < this.#waitUntilMs)
+      return `${INCORRECT}: too many failed attempts, try again in one minute`;
     const isRight = timingSafeEqual(digestOf(given), digestOf(this.#codes[level]));
     this.#wrong = isRight ? 0 : this.#wrong + 1;
     if (this.#wrong >= WRONG_MAX) {
@@ -53,16 +56,16 @@ export class SecurityCodes {
     return isRight ? undefined : INCORRECT;
   }
 
-  /** Changes a code, also in the file. */
+  /** Changes a security code and writes it to the file. */
   change(level: Level, next: string): void {
     const codes = { ...this.#codes, [level]: next };
-    if (!isCodes(codes)) throw new OperatorError('a security code has 1 to 200 characters');
+    if (!isCodes(codes)) throw new OperatorError('a security code must have 1 to 200 characters');
     const draft = `${this.#file}.new`;
     try {
       writeFileSync(draft, `${JSON.stringify(codes)}\n`, { mode: 0o600 });
       renameSync(draft, this.#file);
     } catch (error) {
-      throw new OperatorError(`the code cannot be stored: ${causeOf(error)}`);
+      throw new OperatorError(`the security code cannot be stored: ${causeOf(error)}`);
     }
     this.#codes = codes;
   }
@@ -77,7 +80,9 @@ const readCodes = (file: string): Codes => {
     value = undefined;
   }
   if (isCodes(value)) return value;
-  throw new OperatorError(`${file} must be like {"1": "…", "2": "…"}, with the two security codes`);
+  throw new OperatorError(
+    `${file} must contain the two security codes in the format {"1": "…", "2": "…"}`,
+  );
 };
 
 const textOf = (file: string): string => {
@@ -90,10 +95,10 @@ const textOf = (file: string): string => {
   try {
     const stat = fstatSync(fd);
     if (!stat.isFile() || stat.size > FILE_BYTES_MAX) {
-      throw new OperatorError(`${file} is no file of security codes`);
+      throw new OperatorError(`${file} is not a security code file`);
     }
     if ((stat.mode & OTHERS) !== 0 && process.platform !== 'win32') {
-      throw new OperatorError(`${file} may be read or written by others: chmod 600 ${file}`);
+      throw new OperatorError(`${file} is accessible to other users; run chmod 600 ${file}`);
     }
     return readFileSync(fd, 'utf8');
   } finally {

@@ -1,7 +1,7 @@
 /**
- * The ids of a site and its components, as control rooms write them: the site is known by its
- * controller, such as `KK+AG0001=001TC000`, with `SG001` for signal group 1 and `DL001` for a
- * detector logic.
+ * Builds and parses RSMP site and component ids. The site id is the component id of the controller,
+ * such as `KK+AG0001=001TC000`. The suffix `SG001` denotes signal group 1, and `DL001` detector
+ * logic 1.
  */
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -15,11 +15,11 @@ export const SITE_PATTERN = '{district}+{intersection}=001';
 interface Named {
   readonly district: string;
   readonly intersection: string;
-  /** Of the intersection. */
+  /** The intersection's number. */
   readonly number: number;
 }
 
-/** Fills in what stands in braces. */
+/** Substitutes the placeholders in a site id pattern. */
 const prefixOf = (pattern: string, { district, intersection, number }: Named): string =>
   pattern
     .replaceAll('{district}', district)
@@ -53,7 +53,7 @@ export const siteNames = (
   };
 };
 
-/** Throws an `OperatorError` if two intersections would have one id. */
+/** Throws an `OperatorError` if the pattern gives two intersections the same site id. */
 export const assertDistinct = (
   pattern: string,
   district: string,
@@ -64,6 +64,7 @@ export const assertDistinct = (
   );
   if (new Set(prefixes).size === prefixes.length) return;
   throw new OperatorError(
-    `--site-id ${pattern} gives several intersections one id; write {intersection} or {number} into it`,
+    `--site-id ${pattern} gives several intersections the same id; ` +
+      'include {intersection} or {number} in the pattern',
   );
 };

@@ -1,6 +1,6 @@
 /**
- * Runs the site of one intersection: its view, its connection, and the commands that its supervisor
- * may give.
+ * Runs the RSMP site of one intersection: maintains its view and its connection, and authorises and
+ * executes the supervisor's commands.
  */
 import { randomUUID } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
@@ -26,7 +26,7 @@ import { PriorityRequests } from './priority-requests.ts';
 import type { SecurityCodes } from './security-codes.ts';
 import { siteNames } from './site-names.ts';
 
-/** What is read within this time is the same. In milliseconds. */
+/** How long a controller snapshot is cached. */
 const FRESH_MS = 50;
 const MINUTE_MS = 60_000;
 
@@ -40,16 +40,16 @@ export interface SiteSettings {
   readonly tls?: ConnectionOptions;
   readonly timing: SessionTiming;
   readonly againMsMax: number;
-  /** The commands that the supervisor may give. */
+  /** Codes of the commands that the supervisor may send. */
   readonly allowed: ReadonlySet<string>;
-  /** Why it may give none. */
+  /** If set, all commands are rejected with this reason. */
   readonly onlyReads?: string;
   readonly codes: SecurityCodes | undefined;
   readonly forcedMs: number;
   readonly kept: ReadonlySet<string>;
-  /** Folder for what has to outlast a restart. */
+  /** Directory for state that must survive a restart. */
   readonly state?: string;
-  /** Tells people what happens at a site. */
+  /** Called with each site event that is logged for operators. */
   readonly tell: (intersection: string, event: SiteEvent) => void;
 }
 
@@ -71,11 +71,11 @@ export class SiteRunner {
   readonly #memory: MemoryFile | undefined;
   readonly #priorities = new PriorityRequests();
   #bandTimeoutM = 0;
-  /** How far the clock of the site is from that of this host. In milliseconds. */
+  /** Offset of the site's clock from the host clock. */
   #aheadMs = 0;
   #fresh: { readonly atMs: number; readonly controller: Controller } | undefined;
   #wasConnected = false;
-  /** Why the connection broke last. */
+  /** Reason for the most recent disconnection. */
   #reason = '';
   #lastConnectedMs = realClock.now();
 
@@ -168,7 +168,7 @@ export class SiteRunner {
     this.#memory?.save(this.#site, realClock.now(), true);
   }
 
-  /** To be called several times a second. */
+  /** Polls for changes and reports them. Call this several times a second. */
   look(): void {
     this.#priorities.look(this.view.nowMs(), (group) => this.view.isGreen(group));
     this.#site.look();
@@ -186,14 +186,17 @@ export class SiteRunner {
 
   #closed(reason: string): void {
     this.#site.closed();
-    // Every further attempt may fail for the same reason.
+    // Report a reason only once, because every reconnect attempt may fail in the same way.
     const isNews = this.#wasConnected || reason !== this.#reason;
     this.#wasConnected = false;
     this.#reason = reason;
     if (isNews) this.#tell('disconnected', reason);
   }
 
-  /** Timings that a supervisor has ordered end some time after it is gone, if it wished so. */
+  /**
+   * Returns plan selection to the leader once the supervisor has been disconnected for longer than
+   * the dynamic band timeout (M0023).
+   */
   #endBands(): void {
     const goneMs = realClock.now() - this.#lastConnectedMs;
     if (this.#bandTimeoutM === 0 || goneMs < this.#bandTimeoutM * MINUTE_MS) return;
@@ -220,7 +223,7 @@ export class SiteRunner {
     };
   }
 
-  /** Nodes hear of it only if the control room may order something. */
+  /** Forwards an alarm acknowledgement to the nodes, unless the supervisor has read-only access. */
   #acknowledge(): void {
     const { onlyReads, allowed } = this.#settings;
     if (onlyReads !== undefined || allowed.size === 0) return;
@@ -245,9 +248,9 @@ export class SiteRunner {
     const row = commands[code];
     if (row?.isRefused) return `${code} is not supported. ${row.how}`;
     if (onlyReads !== undefined) return onlyReads;
-    if (!allowed.has(code)) return `${code} is not allowed here`;
+    if (!allowed.has(code)) return `${code} is not allowed at this site`;
     if (row?.level === undefined) return undefined;
-    return codes ? codes.refusal(row.level, securityCode) : 'There is no file of security codes';
+    return codes ? codes.refusal(row.level, securityCode) : 'No security code file is configured';
   }
 
   #tell(event: SiteEvent['event'], text: string): void {

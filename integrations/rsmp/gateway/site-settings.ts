@@ -14,7 +14,7 @@ import type { SiteSettings } from './site-runner.ts';
 
 export interface SiteOptions {
   readonly supervisor: { readonly host: string; readonly port: number };
-  /** The pattern of the site ids. */
+  /** Pattern from which the site ids are built. */
   readonly siteId: string;
   /** The version of the signal exchange list, and the newest core version to offer. */
   readonly sxl: string;
@@ -41,7 +41,7 @@ export interface SiteOptions {
   readonly reconnect: number;
 }
 
-export const ONLY_READS = 'without TLS the control room may only read';
+export const ONLY_READS = 'without TLS the supervisor has read-only access';
 
 /**
  * Throws an `OperatorError` for an invalid option. Calls `onUnencrypted` if commands are allowed
@@ -51,14 +51,18 @@ export const resolveSiteSettings = (
   district: District,
   options: SiteOptions,
   onUnencrypted: () => void,
-): Omit<SiteSettings, 'tell'> => {
+): Omit<SiteSettings, 'onEvent'> => {
   const { sxl, core, siteId, supervisor, allow, codes, insecure, keep, state } = options;
   const list = listVersionOf(sxl);
   if (!list)
-    throw new OperatorError(`--sxl ${sxl} is unknown; there are ${LIST_VERSIONS.join(', ')}`);
+    throw new OperatorError(
+      `unknown --sxl version ${sxl}; supported versions: ${LIST_VERSIONS.join(', ')}`,
+    );
   const newest = CORE_VERSIONS.findIndex((known) => known === (core ?? CORE_VERSIONS.at(-1)));
   if (newest < 0) {
-    throw new OperatorError(`--core ${core} is unknown; there are ${CORE_VERSIONS.join(', ')}`);
+    throw new OperatorError(
+      `unknown --core version ${core}; supported versions: ${CORE_VERSIONS.join(', ')}`,
+    );
   }
   assertDistinct(siteId, district.name, numbersOf(district));
   const tls = tlsOf(options);
@@ -88,7 +92,7 @@ export const resolveSiteSettings = (
 const tlsOf = ({ ca, cert, certKey, supervisor }: SiteOptions): ConnectionOptions | undefined => {
   if (ca === undefined) {
     if (cert === undefined && certKey === undefined) return undefined;
-    throw new OperatorError('--cert and --cert-key are for TLS: name --ca, too');
+    throw new OperatorError('--cert and --cert-key require --ca, which enables TLS');
   }
   return {
     ca: contentOf(ca),
@@ -99,5 +103,5 @@ const tlsOf = ({ ca, cert, certKey, supervisor }: SiteOptions): ConnectionOption
   };
 };
 
-/** TLS names hosts, and no addresses. */
+/** Returns the TLS server name (SNI), which must be empty for an IP address. */
 const serverName = (host: string): string => (/^[\d.]+$|:/.test(host) ? '' : host);

@@ -1,4 +1,7 @@
-/** The time plans of a district as the exchange list has them: their timings at one intersection. */
+/**
+ * Converts the plans of a district to SXL time plans, which contain the timings of one
+ * intersection.
+ */
 import { nameOf } from '../../../machines/coordination/plan-selection.ts';
 import { type Days, dueBy, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
@@ -6,10 +9,16 @@ import type { FiledPlan, Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { Switching, TimePlan } from '../exchange-list/controller.ts';
 
-/** The plan of the file from which a plan in the log was made: `rush+2` is `rush` with changes. */
+/**
+ * Returns the id of the configured plan from which a plan in the log was derived. For example,
+ * `rush+2` is a modified `rush`.
+ */
 const filedName = (plan: Plan): string => nameOf(plan).replace(/\+\d+$/, '');
 
-/** The number of the plan in force. What the leader has computed has the highest. */
+/**
+ * Returns the time plan number of a plan. A plan that the leader has computed has the highest
+ * possible number.
+ */
 export const numberOfPlan = ({ plans }: DistrictNumbers, plan: Plan): number =>
   plans.get(plan.id) ?? plans.get(filedName(plan)) ?? PLAN_NUMBER_MAX;
 
@@ -26,7 +35,7 @@ const timingsAt = (id: string, { cycleS, intersections }: Plan, filed: FiledPlan
   };
 };
 
-/** The plans of the file, with the present timings of the one in force. */
+/** Returns the plans in the district file, using the current timings for the active plan. */
 export const timePlans = (
   { plans }: Pick<District, 'plans'>,
   numbers: DistrictNumbers,
@@ -45,7 +54,9 @@ const minutesOf = (time: string): number => {
   return hours * 60 + minutes;
 };
 
-/** When which plan begins by its hours, for each day from Monday on. Holidays are left out. */
+/**
+ * Returns the scheduled plan changes for each day of the week, Monday first. Holidays are ignored.
+ */
 export const weekOf = (
   { plans }: Pick<District, 'plans'>,
   numbers: DistrictNumbers,

@@ -1,6 +1,6 @@
 /**
- * The timetable of plans by order of a supervisor. Until one is ordered, the hours in the district
- * file are it.
+ * Reads and sets the plan timetable on behalf of a supervisor. Until a timetable has been set, it
+ * is derived from the plan hours in the district file.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
@@ -42,19 +42,23 @@ const setTables = ({ week, tables }: WeekTables, { district, numbers }: Planning
 
 const present = ({ district, numbers, state }: Planning) => presentTables(district, numbers, state);
 
-/** M0016 */
+/** Builds the log command that sets the week time table (M0016). */
 export const weekByOrder = (text: string, planning: Planning): Command => {
   const tables = withWeekTable(present(planning), text);
   if (!tables)
-    throw new OperatorError(`"${text}" is not like 0-1,6-2: day (0 is Monday) and table`);
+    throw new OperatorError(
+      `Invalid week time table "${text}": expected day (0 is Monday) and table, such as 0-1,6-2`,
+    );
   return setTables(tables, planning);
 };
 
-/** M0017 */
+/** Builds the log command that sets the daily time tables (M0017). */
 export const daysByOrder = (text: string, planning: Planning): Command => {
   const tables = withDayTables(present(planning), text);
   if (!tables) {
-    throw new OperatorError(`"${text}" is not like 1-2-7-30: table, plan, hour and minute`);
+    throw new OperatorError(
+      `Invalid time table "${text}": expected table, plan, hour and minute, such as 1-2-7-30`,
+    );
   }
   return setTables(tables, planning);
 };

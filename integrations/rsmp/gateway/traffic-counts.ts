@@ -1,16 +1,16 @@
 /**
- * Counts traffic for the statuses S0201 to S0208: what each detector logic saw in whole intervals of
- * the clock. An hour is kept.
+ * Aggregates traffic data for the statuses S0201 to S0208, per detector logic and in clock-aligned
+ * intervals. Data is retained for one hour.
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Count, Traffic } from '../exchange-list/controller.ts';
 import { type DetectorLogic, logicOf } from './detectors.ts';
 
-/** Counts are kept by parts of this length. In milliseconds. */
+/** Length of the time buckets in which counts are stored. */
 const PART_MS = 5_000;
 const KEPT_MS = 3_600_000;
 const MINUTE_MS = 60_000;
-/** A vehicle is at the stop line if it is no farther away. In metres. */
+/** Maximum distance from the stop line at which a vehicle occupies the detector logic. */
 const AT_LINE_M = 8;
 const KMH = 3.6;
 
@@ -18,17 +18,17 @@ interface Sums {
   vehicles: number;
   occupiedS: number;
   measuredS: number;
-  /** The sum of so many speeds. In m/s. */
+  /** Sum of the speed samples in m/s, and the number of samples. */
   speedMps: number;
   speeds: number;
 }
 
 export class TrafficCounts {
   readonly #logics: readonly DetectorLogic[];
-  /** By the beginning of the part, and by the number of the detector logic. */
+  /** Sums keyed by bucket start time, then by detector logic number. */
   readonly #parts = new Map<number, Map<number, Sums>>();
   readonly #sinceMs: number;
-  /** The vehicles of the last step, with their detector logics. */
+  /** Maps each vehicle seen in the previous step to its detector logic number. */
   #present = new Map<string, number>();
   #occupied: ReadonlySet<number> = new Set();
 
@@ -37,12 +37,12 @@ export class TrafficCounts {
     this.#sinceMs = nowMs;
   }
 
-  /** The numbers of the detector logics at which a vehicle is. */
+  /** Numbers of the detector logics that are currently occupied. */
   get occupied(): ReadonlySet<number> {
     return this.#occupied;
   }
 
-  /** Takes the readings of one step. */
+  /** Records the sensor readings of one step. */
   read(readings: readonly Reading[], stepS: number, nowMs: number): void {
     const occupied = new Set<number>();
     const present = new Map<string, number>();
@@ -60,7 +60,7 @@ export class TrafficCounts {
       if (reading.kind === 'loop' && reading.place === 'stopLine') sums.vehicles += reading.passed;
       if (isOccupied(reading)) occupied.add(number);
     }
-    // A vehicle that is sensed no more has passed the stop line.
+    // A vehicle that is no longer detected has crossed the stop line.
     for (const [vehicle, number] of this.#present) {
       if (!present.has(vehicle)) sumsOf(part, number).vehicles += 1;
     }
@@ -69,7 +69,10 @@ export class TrafficCounts {
     this.#occupied = occupied;
   }
 
-  /** What was counted in the last whole interval; without one, since the last full minute. */
+  /**
+   * Returns the counts of the last complete interval or, if no interval is given, since the last
+   * full minute.
+   */
   count(nowMs: number, intervalMs?: number): Count {
     const endMs = intervalMs === undefined ? nowMs : Math.floor(nowMs / intervalMs) * intervalMs;
     const wishedMs = endMs - (intervalMs ?? nowMs % MINUTE_MS);

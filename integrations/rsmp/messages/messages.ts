@@ -1,12 +1,12 @@
 /**
- * The messages of the core protocol, as JSON Schemas of our own that are types at the same time. They
- * bound what a stranger may send: texts, lists and the whole message. Fields that are not named here
- * are allowed, and not read.
+ * Schemas and types for the RSMP core messages that a supervisor sends. The schemas are Greenwave's
+ * own, and they limit the size of untrusted input: strings, arrays and the whole message.
+ * Additional fields are allowed and ignored.
  */
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
-/** The longest message, in bytes. */
+/** Maximum size of a message. */
 export const MESSAGE_BYTES_MAX = 262_144;
 const ITEMS_MAX = 500;
 
@@ -37,7 +37,7 @@ const body = {
       Type.Object({
         ...statusName,
         uRt: Type.String({ pattern: '^\\d{1,6}(\\.\\d{1,3})?$' }),
-        // Before 3.1.5 there is none, and some supervisors send a text.
+        // `sOc` does not exist before core version 3.1.5, and some supervisors send it as a string.
         sOc: Type.Optional(Type.Union([Type.Boolean(), Type.String({ maxLength: 5 })])),
       }),
     ),
@@ -73,20 +73,20 @@ const envelope = schemaCheck(
   Type.Object({ mType: Type.Literal('rSMsg'), type: name, mId: Type.Optional(id) }),
 );
 
-/** `id`: of the message that has the problem, if it could be read. */
+/** The result of parsing a message. On failure, `id` is the message id if it could be read. */
 export type Received =
   | { readonly message: SupervisorMessage }
   | { readonly problem: string; readonly id?: string };
 
-/** Reads a message of a supervisor. Never throws. */
+/** Parses and validates a message from a supervisor. Never throws. */
 export const readMessage = (text: string): Received => {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    return { problem: 'it is not JSON' };
+    return { problem: 'Invalid JSON' };
   }
-  if (!envelope.isValid(value)) return { problem: 'it is no RSMP message' };
+  if (!envelope.isValid(value)) return { problem: 'Not an RSMP message' };
   const { type, mId } = value;
   const known = mId === undefined ? {} : { id: mId };
   const check = Object.hasOwn(checks, type) ? checks[type] : undefined;
@@ -94,7 +94,7 @@ export const readMessage = (text: string): Received => {
   if (check.isValid(value)) return { message: value as unknown as SupervisorMessage };
   const [error] = check.errors(value, 1);
   return {
-    problem: `${type}${error?.instancePath ?? ''} ${error?.message ?? 'is wrong'}`,
+    problem: `${type}${error?.instancePath ?? ''} ${error?.message ?? 'is invalid'}`,
     ...known,
   };
 };

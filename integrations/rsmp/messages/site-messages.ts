@@ -1,4 +1,6 @@
-/** The messages that a site sends, as far as a supervisor reads them. */
+/**
+ * Schemas for the messages that a site sends, limited to the fields that the test supervisor reads.
+ */
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
@@ -49,7 +51,10 @@ const checks = Object.fromEntries(
   Object.entries(body).map(([type, schema]) => [type, schemaCheck(schema)]),
 );
 
-/** Reads a message of a site; undefined when it is wrong. Never throws. */
+/**
+ * Parses and validates a message from a site. Returns undefined if the message is invalid. Never
+ * throws.
+ */
 export const readSiteMessage = (text: string): SiteMessage | undefined => {
   try {
     const value = JSON.parse(text) as { readonly type?: string } | null;

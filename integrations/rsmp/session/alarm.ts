@@ -1,9 +1,10 @@
 /**
- * One alarm of one component, as the core of RSMP describes it: whether it is active, acknowledged
- * and suspended. It emits what the supervisor has to be told.
+ * The state of one alarm of one component, as defined by the RSMP core specification: active,
+ * acknowledged and suspended. The machine emits the changes that must be reported to the
+ * supervisor.
  *
- * An alarm is unacknowledged whenever it becomes active. While it is suspended, its beginning and end
- * are not told.
+ * An alarm becomes unacknowledged whenever it becomes active. While it is suspended, its activation
+ * and deactivation are not reported.
  */
 import { emit, not, setup, stateIn } from 'xstate';
 
@@ -16,7 +17,7 @@ export type AlarmEvent = {
     | 'alarm.resume';
 };
 
-/** What changed, by the names of the protocol. */
+/** A change of alarm state. `by` is the RSMP alarm specialisation (`aSp`). */
 export interface AlarmChange {
   readonly type: 'alarm.changed';
   readonly by: 'Issue' | 'Acknowledge' | 'Suspend';

@@ -1,17 +1,18 @@
 /**
- * Takes commands of a supervisor: checks them by the list, has the intersection carry them out, and
- * answers with the values that were ordered.
+ * Processes a supervisor's command requests: validates them against the SXL, executes them at the
+ * intersection, and responds with the requested values.
  *
- * A refusal of the district mostly comes within a moment, so the acknowledgement waits for it: the
- * supervisor then gets the reason. A flood of commands is refused before the district hears of it.
+ * The district usually rejects a command quickly, so the acknowledgement is delayed briefly and the
+ * supervisor receives the reason for a rejection. A rate limit rejects a flood of commands before
+ * it reaches the district.
  */
 import { type Arguments, commandProblem } from '../exchange-list/commands.ts';
 import type { ListVersion } from '../exchange-list/versions.ts';
 import type { Command, Equipment, SiteNames } from './equipment.ts';
 
-/** How long the acknowledgement waits for a refusal. In milliseconds. */
+/** How long the acknowledgement is delayed in case the district rejects the command. */
 const WAIT_MS = 1_000;
-/** So many commands at once, and then one in `RENEWED_MS`. */
+/** Token bucket rate limit for commands: the burst size, and the time to refill one token. */
 const AT_ONCE_MAX = 30;
 const RENEWED_MS = 200;
 
@@ -44,7 +45,7 @@ export class CommandDesk {
     this.#renewedMs = options.now();
   }
 
-  /** `accept` is called when the message can be acknowledged. */
+  /** Executes a command request. Calls `accept` when the message can be acknowledged. */
   async carryOut(id: string, items: readonly Item[], accept: () => void): Promise<CommandAnswer> {
     const { names, list, equipment } = this.#options;
     const component = names.componentOf(id);
@@ -53,7 +54,8 @@ export class CommandDesk {
       return { results: resultsOf(items, 'undefined'), isRestart: false };
     }
     const codes = new Set(items.map(({ cCI }) => cCI));
-    // Before anything is looked at, so that nobody can try many security codes.
+    // Apply the rate limit before validation, so that it also limits attempts to guess security
+    // codes.
     if (!this.#takeRoom(codes.size)) return { problem: 'Too many commands' };
     const commands: Command[] = [];
     for (const code of codes) {

@@ -1,9 +1,9 @@
-/** What a site needs from its intersection, and from the world. */
+/** The interface through which a site accesses its intersection and its clock. */
 import type { Arguments } from '../exchange-list/commands.ts';
 import type { Controller } from '../exchange-list/controller.ts';
 import type { ComponentKind } from '../exchange-list/statuses.ts';
 
-/** A part of the intersection: the controller itself, or a signal group or detector with its number. */
+/** An RSMP component: the controller, or a numbered signal group or detector logic. */
 export interface Component {
   readonly kind: ComponentKind;
   readonly number: number;
@@ -24,21 +24,24 @@ export interface Command {
 export interface RaisedAlarm {
   readonly component: Component;
   readonly code: string;
-  /** Details, by the names of the list. */
+  /** The alarm's return values, keyed by their SXL names. */
   readonly details: Readonly<Record<string, string>>;
-  /** Somebody at the district sees to it. */
+  /** True if an operator has acknowledged the alarm in the district. */
   readonly isAcknowledged: boolean;
 }
 
 export interface Equipment {
-  /** The clock with which messages are stamped. In milliseconds since the Unix epoch. */
+  /** Returns the time for message timestamps, in milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
   readonly controller: () => Controller;
   readonly alarms: () => readonly RaisedAlarm[];
-  /** The supervisor’s operator sees to this alarm. */
+  /** Called when an operator acknowledges an alarm at the supervisor. */
   readonly acknowledge: (alarm: Pick<RaisedAlarm, 'component' | 'code'>) => void;
-  /** Why a command may not be given. Nothing has been done then. */
+  /**
+   * Authorises a command without executing it. Returns the reason for rejecting it, or undefined if
+   * it is allowed.
+   */
   readonly refusal: (command: Command) => string | undefined;
-  /** Rejects with an error for people if the district refuses the command. */
+  /** Executes a command. Rejects with a human-readable error if the district refuses it. */
   readonly carryOut: (command: Command) => Promise<void>;
 }

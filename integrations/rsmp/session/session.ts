@@ -1,17 +1,17 @@
 /**
- * The connection of a site to its supervisor, as the core of RSMP 3.2.2 describes it: both tell their
- * versions, the site first; each sends a watchdog; then they exchange messages, until one side does
- * not acknowledge in time or the connection breaks.
+ * The connection between a site and its supervisor, as defined by the RSMP core specification
+ * 3.2.2. Both sides send their versions, the site first, and then each sends a watchdog message.
+ * After that they exchange messages until an acknowledgement times out or the connection is lost.
  *
- * The machine decides the order and the times. It reads no message and has no socket: it hears what
- * came, and emits what is to be done next.
+ * The machine controls only sequencing and timeouts. It does not parse messages or own a socket: it
+ * receives events and emits requests.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
 
 export interface SessionTiming {
-  /** How long the supervisor may take to acknowledge a message, or to tell its version. */
+  /** Timeout for the supervisor to acknowledge a message or to send its version. */
   readonly acknowledgeMs: number;
-  /** How often the site sends a watchdog. */
+  /** Interval between the site's watchdog messages. */
   readonly watchdogMs: number;
 }
 
@@ -22,9 +22,9 @@ interface Awaited {
 
 interface Context {
   readonly timing: SessionTiming;
-  /** Messages that are not acknowledged yet, oldest first. */
+  /** Unacknowledged messages, oldest first. */
   readonly awaited: readonly Awaited[];
-  /** The time of the last event. */
+  /** Time at which a message was last sent or acknowledged. */
   readonly atMs: number;
   readonly reason: string;
 }
@@ -32,17 +32,17 @@ interface Context {
 export type SessionEvent =
   | { readonly type: 'link.opened' }
   | { readonly type: 'link.closed' }
-  /** The supervisor told its version; `problem`: why that does not fit. */
+  /** The supervisor sent its version. `problem` is set if the version message was rejected. */
   | { readonly type: 'supervisor.introduced'; readonly problem?: string }
   | { readonly type: 'supervisor.watched' }
-  /** A message was sent that has to be acknowledged. */
+  /** The site sent a message that requires an acknowledgement. */
   | { readonly type: 'message.sent'; readonly id: string; readonly at: number }
   | { readonly type: 'message.acknowledged'; readonly id: string; readonly at: number };
 
 export type SessionRequest =
   | { readonly type: 'send.version' }
   | { readonly type: 'send.watchdog' }
-  /** The exchange begins: the supervisor has to learn the state of the site. */
+  /** The handshake is complete, and the site must send its current state to the supervisor. */
   | { readonly type: 'send.state' }
   | { readonly type: 'link.close'; readonly reason: string };
 
@@ -103,7 +103,7 @@ export const sessionMachine = setup({
       on: { 'link.closed': '.closed' },
       states: {
         closed: { on: { 'link.opened': 'introducing' } },
-        /** Until both know each other’s versions nothing else is sent. */
+        /** Nothing else is sent until the version exchange is complete. */
         introducing: {
           entry: emit({ type: 'send.version' }),
           after: { acknowledge: { target: 'closing', actions: 'noteSilence' } },
@@ -140,7 +140,7 @@ export const sessionMachine = setup({
             'message.sent': { actions: 'noteSent' },
             'message.acknowledged': [
               { guard: 'isLast', target: 'complete', actions: 'noteAcknowledged' },
-              // The next message is due at another time.
+              // Re-enter the state to restart the timeout for the next oldest message.
               {
                 guard: 'isOldest',
                 target: 'awaited',

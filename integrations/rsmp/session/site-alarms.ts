@@ -1,4 +1,4 @@
-/** The alarms of a site: follows those of the district, and makes the messages about them. */
+/** Mirrors the district's alarms as the RSMP alarms of a site, and builds the alarm messages. */
 import { createActor } from 'xstate';
 import { alarms } from '../exchange-list/alarms.ts';
 import { timestampOf } from '../exchange-list/values.ts';
@@ -7,8 +7,8 @@ import type { Component, RaisedAlarm } from './equipment.ts';
 import type { KeptAlarm } from './site-memory.ts';
 
 /**
- * How long an alarm of before a restart stays without a word of the district, which does not tell all
- * at once. In milliseconds.
+ * How long an alarm that was restored after a restart stays active without confirmation. The
+ * district does not report all alarms immediately.
  */
 const RECALLED_MS = 15_000;
 
@@ -18,7 +18,7 @@ interface Known {
   readonly actor: ReturnType<typeof start>;
   details: Readonly<Record<string, string>>;
   changedMs: number;
-  /** Until when the district may be silent about it. */
+  /** Until this time, the alarm stays active even if the district does not report it. */
   isSureUntilMs: number;
 }
 
@@ -36,7 +36,7 @@ const snapshotOf = ({ isActive, isAcknowledged, isSuspended }: KeptAlarm) =>
     }),
   );
 
-/** An alarm in the words of a message, but for the ids of message and component. */
+/** The fields of an RSMP alarm message, except for the message id and the component id. */
 export interface AlarmReport {
   readonly component: Component;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -50,16 +50,16 @@ export class SiteAlarms {
   readonly #nowMs: () => number;
   readonly #tell: (report: AlarmReport) => void;
 
-  /** Grows with every change. */
+  /** Change counter, incremented on every alarm state change. */
   changes = 0;
 
-  /** `tell` receives each change. */
+  /** `onChange` is called with each alarm change that must be reported. */
   constructor(nowMs: () => number, tell: (report: AlarmReport) => void) {
     this.#nowMs = nowMs;
     this.#tell = tell;
   }
 
-  /** Takes over what stands at the district now. */
+  /** Synchronises the site's alarms with the alarms that are currently active in the district. */
   follow(standing: readonly RaisedAlarm[]): void {
     const raised = new Map(standing.map((alarm) => [keyOf(alarm), alarm]));
     for (const [key, { actor, isSureUntilMs }] of this.#known) {
@@ -77,7 +77,10 @@ export class SiteAlarms {
     }
   }
 
-  /** What a supervisor asks of an alarm. Returns whether anything changes. */
+  /**
+   * Applies a supervisor's request to acknowledge, suspend or resume an alarm. Returns true if the
+   * state changed.
+   */
   ask(alarm: Named, wish: 'acknowledge' | 'suspend' | 'resume'): boolean {
     const { actor } = this.#of(alarm);
     const isNew = actor.getSnapshot().can({ type: `alarm.${wish}` });
@@ -85,23 +88,23 @@ export class SiteAlarms {
     return isNew;
   }
 
-  /** The present state of an alarm. */
+  /** Returns the current state of an alarm. */
   report(alarm: Named): AlarmReport {
     return reportOf(this.#of(alarm), 'Issue');
   }
 
-  /** The present state of all alarms that there have been. */
+  /** Returns the current state of every tracked alarm, including inactive ones. */
   reports(): AlarmReport[] {
     return [...this.#known.values()].map((known) => reportOf(known, 'Issue'));
   }
 
-  /** The priorities of the alarms that are active. */
+  /** Returns the priorities of the active alarms. */
   activePriorities(): number[] {
     const active = [...this.#known.values()].filter(({ actor }) => isActive(actor));
     return active.map(({ code }) => alarms[code]?.priority ?? 3);
   }
 
-  /** All of them, to be recalled after a restart. */
+  /** Returns all alarms in the form in which they are persisted across restarts. */
   kept(): KeptAlarm[] {
     return [...this.#known.values()].map(({ component, code, actor, details, changedMs }) => ({
       component,
@@ -167,7 +170,8 @@ const reportOf = (
       aSp: by,
       ack: isAcknowledged(actor) ? 'Acknowledged' : 'notAcknowledged',
       aS: isActive(actor) ? 'Active' : 'inActive',
-      // The schemas write it in two ways.
+      // The official RSMP schemas capitalise this value differently depending on the
+      // specialisation.
       sS: isSuspended ? (by === 'Suspend' ? 'Suspended' : 'suspended') : 'notSuspended',
       aTs: timestampOf(changedMs),
       cat: 'D',

@@ -1,4 +1,7 @@
-/** What a site keeps beyond a restart of its process: its alarms, and what a supervisor has missed. */
+/**
+ * The state of a site that is persisted across restarts: its alarms, and the messages buffered for
+ * the supervisor.
+ */
 import { recordOf, type Static, Type } from '../../../protocol/schema.ts';
 
 const keptAlarmSchema = Type.Object({

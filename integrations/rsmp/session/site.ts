@@ -1,9 +1,10 @@
 /**
- * A site: one intersection towards one supervisor. It answers messages, tells changes, and keeps what
- * could not be told while the connection was broken. `session.ts` decides when what may be sent.
+ * An RSMP site, which represents one intersection to one supervisor. It responds to requests,
+ * reports changes, and buffers messages while the connection is down. The machine in `session.ts`
+ * controls when messages may be sent.
  *
- * It has no socket and no clock of its own, so that tests play it in virtual time. Everything that a
- * supervisor can make it keep has a limit.
+ * The socket and the clock are injected, so that tests can run a site in virtual time. All state
+ * that a supervisor can cause the site to hold is bounded.
  */
 import { createActor } from 'xstate';
 import { alarmRow } from '../exchange-list/alarms.ts';
@@ -27,7 +28,7 @@ import { StatusDesk } from './status-desk.ts';
 import type { Update } from './subscriptions.ts';
 
 export interface SiteClock {
-  /** Monotonic. In milliseconds. */
+  /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
   readonly setTimeout: (fire: () => void, ms: number) => unknown;
   readonly clearTimeout: (timer: never) => void;
@@ -40,15 +41,15 @@ export interface SiteOptions {
   readonly timing: SessionTiming;
   readonly clock: SiteClock;
   readonly equipment: Equipment;
-  /** Statuses that are kept for the supervisor while the connection is broken. */
+  /** Codes of the statuses whose updates are buffered while the connection is down. */
   readonly kept?: ReadonlySet<string>;
-  /** Of the same site, before its process was started again. */
+  /** State that this site persisted before its process restarted. */
   readonly memory?: SiteMemory | undefined;
-  /** Makes the id of a message: a random UUID. */
+  /** Generates a message id (a random UUID). */
   readonly newId: () => string;
   readonly write: (text: string) => void;
   readonly close: (reason: string) => void;
-  /** Receives what people should know. Never a security code. */
+  /** Called with warnings for operators. The text never contains a security code. */
   readonly note: (text: string) => void;
 }
 
@@ -62,14 +63,14 @@ export class Site {
   #core: CoreVersion = '3.1.2';
   #isIntroduced = false;
   #isExchanging = false;
-  /** Before the first connection nobody has missed anything. */
+  /** True once a connection has been established. No messages are buffered before that. */
   #hasExchanged = false;
   #aggregated = '';
 
   constructor(options: SiteOptions) {
     this.#options = options;
     const { timing, clock, equipment, names, list, kept, memory } = options;
-    // XState's type of a clock has timers of its own kind.
+    // The cast is needed because XState's clock type uses its own timer handle type.
     this.#session = createActor(sessionMachine, { input: timing, clock: clock as never });
     this.#session.on('send.version', () => this.#sendVersion());
     this.#session.on('send.watchdog', () =>
@@ -89,22 +90,22 @@ export class Site {
     for (const message of memory?.missed ?? []) this.#outbox.keep(message);
   }
 
-  /** Grows when there is something new to remember; 0 before the first connection. */
+  /** Change counter for the state to persist. It is 0 before the first connection. */
   get changes(): number {
     return this.#hasExchanged ? 1 + this.#alarms.changes + this.#outbox.changes : 0;
   }
 
-  /** To be given to the same site after a restart. */
+  /** Returns the state to persist and to pass to this site after a restart. */
   memory(): SiteMemory {
     return { alarms: this.#alarms.kept(), missed: [...this.#outbox.all] };
   }
 
-  /** The connection stands. */
+  /** Notifies the site that the connection has been opened. */
   opened(): void {
     this.#session.send({ type: 'link.opened' });
   }
 
-  /** The connection is gone. */
+  /** Notifies the site that the connection has been closed. */
   closed(): void {
     this.#isIntroduced = false;
     this.#isExchanging = false;
@@ -112,12 +113,12 @@ export class Site {
     this.#session.send({ type: 'link.closed' });
   }
 
-  /** Whether the supervisor hears everything at present. */
+  /** True if the handshake is complete and messages are being exchanged with the supervisor. */
   get isConnected(): boolean {
     return this.#isExchanging;
   }
 
-  /** Tells what has changed. To be called several times a second. */
+  /** Polls for changes and reports them to the supervisor. Call this several times a second. */
   look(): void {
     this.#alarms.follow(this.#options.equipment.alarms());
     const aggregated = JSON.stringify(this.#state());
@@ -132,7 +133,7 @@ export class Site {
     this.#sendKept();
   }
 
-  /** Reads a message of the supervisor. */
+  /** Handles a message from the supervisor. */
   receive(text: string): void {
     const received = readMessage(text);
     if ('message' in received) {
@@ -140,14 +141,16 @@ export class Site {
       return;
     }
     const { problem, id } = received;
-    this.#options.note(`a message of the supervisor was refused: ${problem}`);
+    this.#options.note(`rejected a message from the supervisor: ${problem}`);
     if (id !== undefined && this.#isIntroduced) this.#reject(id, problem);
   }
 
   #answer(message: SupervisorMessage): void {
     if (message.type === 'MessageAck' || message.type === 'MessageNotAck') {
       if (message.type === 'MessageNotAck') {
-        this.#options.note(`the supervisor refused a message: ${message.rea ?? 'no reason given'}`);
+        this.#options.note(
+          `the supervisor rejected a message: ${message.rea ?? 'no reason given'}`,
+        );
       }
       const at = this.#options.clock.now();
       this.#session.send({ type: 'message.acknowledged', id: message.oMId, at });
@@ -158,7 +161,8 @@ export class Site {
       this.#introduce(message);
       return;
     }
-    // Without an answer, whoever skipped the versions begins again (core, message acknowledgement).
+    // Ignore messages that precede the version exchange. The missing acknowledgement makes the
+    // sender start over (RSMP core, "Message acknowledgement").
     if (!this.#isIntroduced) return;
     switch (message.type) {
       case 'Watchdog':
@@ -187,7 +191,7 @@ export class Site {
   #introduce(message: MessageOf<'Version'>): void {
     const { mId } = message;
     if (this.#isIntroduced) {
-      this.#reject(mId, 'The version was told before');
+      this.#reject(mId, 'The version has already been received');
       return;
     }
     const agreed = this.#agree(message);
@@ -202,7 +206,7 @@ export class Site {
     this.#session.send({ type: 'supervisor.introduced' });
   }
 
-  /** Both sides have to speak one version of the core, the same list, and mean the same site. */
+  /** Checks that both sides share a core version and use the same SXL version and site id. */
   #agree({ RSMP, SXL, siteId }: MessageOf<'Version'>) {
     const { list, names, cores = CORE_VERSIONS } = this.#options;
     const offered = RSMP.map(({ vers }) => vers);
@@ -250,7 +254,7 @@ export class Site {
   async #carryOut({ mId, cId, arg }: MessageOf<'CommandRequest'>): Promise<void> {
     const answer = await this.#commands.carryOut(cId, arg, () => this.#acknowledge(mId));
     if ('problem' in answer) {
-      this.#options.note(`a command of the supervisor was refused: ${answer.problem}`);
+      this.#options.note(`rejected a command from the supervisor: ${answer.problem}`);
       this.#reject(mId, answer.problem);
       return;
     }
@@ -258,7 +262,7 @@ export class Site {
     this.#send({ type: 'CommandResponse', ...this.#of(cId), cTS, rvs: answer.results });
     if (!answer.isRestart) return;
     this.#statuses.restarted();
-    this.#options.close('the supervisor ordered a restart');
+    this.#options.close('the supervisor requested a restart');
   }
 
   #answerAlarm({ mId, cId, aCId, aSp }: MessageOf<'Alarm'>): void {
@@ -266,7 +270,7 @@ export class Site {
     const component = names.componentOf(cId);
     const wish = aSp.toLowerCase();
     if (!component || !alarmRow(list, component.kind, aCId) || wish === 'issue') {
-      this.#reject(mId, `Unknown alarm ${aCId} of ${cId}`);
+      this.#reject(mId, `Unknown alarm ${aCId} for component ${cId}`);
       return;
     }
     this.#acknowledge(mId);
@@ -288,7 +292,7 @@ export class Site {
     });
   }
 
-  /** After a break: how the site is, all alarms, and then what was kept. */
+  /** After connecting, sends the aggregated status, then all alarms, then the buffered messages. */
   #sendState(): void {
     this.#isExchanging = true;
     this.#hasExchanged = true;
@@ -300,14 +304,14 @@ export class Site {
     this.#sendKept();
   }
 
-  /** A few at a time, so that answers do not wait behind them. */
+  /** Sends buffered messages in small batches, so that they do not delay responses. */
   #sendKept(): void {
     if (!this.#isExchanging) return;
     const waiting = this.#session.getSnapshot().context.awaited.length;
     for (const message of this.#outbox.take(waiting)) this.#send(message);
   }
 
-  /** Tells it now, or as soon as the supervisor is there again. */
+  /** Sends a message, or buffers it until the supervisor reconnects. */
   #tell(message: Message): void {
     if (this.#isExchanging) this.#send(message);
     else if (this.#hasExchanged) this.#outbox.keep(message);
@@ -371,7 +375,7 @@ export class Site {
     this.#write({ type: 'MessageNotAck', oMId, rea });
   }
 
-  /** Sends a message that the supervisor has to acknowledge. */
+  /** Sends a message that the supervisor must acknowledge. */
   #send({ type, ...fields }: Message): void {
     const { newId, clock } = this.#options;
     const id = newId();

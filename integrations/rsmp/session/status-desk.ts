@@ -1,4 +1,4 @@
-/** Reads statuses for a supervisor, when it asks and when it has subscribed. */
+/** Handles a supervisor's status requests and status subscriptions. */
 import { type Asked, readerOf, statuses } from '../exchange-list/statuses.ts';
 import { toValue, type Value } from '../exchange-list/values.ts';
 import type { ListVersion } from '../exchange-list/versions.ts';
@@ -9,7 +9,7 @@ interface Options {
   readonly equipment: Equipment;
   readonly names: SiteNames;
   readonly list: ListVersion;
-  /** Codes of statuses whose updates are kept while the connection is broken. */
+  /** Codes of the statuses whose updates are buffered while the connection is down. */
   readonly kept: ReadonlySet<string>;
 }
 
@@ -45,7 +45,7 @@ export class StatusDesk {
     const problem = this.#problemOf(component, items);
     if (problem !== undefined) return { problem };
     if (this.#subscriptions.size + items.length > SUBSCRIPTIONS_MAX) {
-      return { problem: `More than ${SUBSCRIPTIONS_MAX} subscriptions` };
+      return { problem: `Too many subscriptions (the limit is ${SUBSCRIPTIONS_MAX})` };
     }
     const unknown = this.#known(component);
     if (unknown.isUnknownComponent) return this.read(component, items);
@@ -71,7 +71,7 @@ export class StatusDesk {
     return { updates: [] };
   }
 
-  /** What subscribers are to be told now, one message for each component. */
+  /** Returns the status updates that are due, grouped into one message per component. */
   updates(): { readonly component: string; readonly updates: Update[] }[] {
     if (this.#subscriptions.size === 0) return [];
     const nowMs = this.#options.equipment.nowMs();
@@ -84,7 +84,9 @@ export class StatusDesk {
     return [...byComponent].map(([component, updates]) => ({ component, updates }));
   }
 
-  /** Only subscriptions whose updates are kept outlast a break. */
+  /**
+   * Cancels all subscriptions except those whose updates are buffered while the connection is down.
+   */
   disconnected(): void {
     this.#subscriptions.keepOnly(({ code }) => this.#options.kept.has(code));
   }

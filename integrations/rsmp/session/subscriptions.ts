@@ -1,12 +1,12 @@
 /**
- * What a supervisor has subscribed to: each value is told when it changes, at intervals, or both. A
- * value that is told because it changed is next due a whole interval later.
+ * A supervisor's status subscriptions. Each value is sent on change, at an interval, or both.
+ * Sending a value on change restarts its interval.
  */
 import type { Value } from '../exchange-list/values.ts';
 
-/** More subscriptions than this are refused. */
+/** Maximum number of subscriptions. Further subscriptions are rejected. */
 export const SUBSCRIPTIONS_MAX = 2_000;
-/** How often traffic data is told that was subscribed to without an interval. In milliseconds. */
+/** Default update interval for traffic counts that are subscribed to without an interval. */
 const COUNTED_MS = 60_000;
 
 export interface StatusName {
@@ -16,10 +16,13 @@ export interface StatusName {
 }
 
 export interface Wish extends StatusName {
-  /** 0: only when it changes. */
+  /** Update interval, or 0 to send the value only on change. */
   readonly intervalMs: number;
   readonly isOnChange: boolean;
-  /** Traffic data is told at whole intervals of the clock, and not before the first is over. */
+  /**
+   * True for traffic counts, which are sent at clock-aligned interval boundaries and not before the
+   * first boundary.
+   */
   readonly isCounted: boolean;
 }
 
@@ -42,7 +45,10 @@ const nextDue = ({ intervalMs, isCounted }: Wish, nowMs: number): number => {
 export class Subscriptions {
   readonly #all = new Map<string, Subscription>();
 
-  /** Adds or changes a subscription. Returns whether it is new, so that its value is to be told now. */
+  /**
+   * Adds or updates a subscription. Returns true if an initial value must be sent now, which
+   * applies to new subscriptions except traffic counts.
+   */
   add(asked: Wish, nowMs: number): boolean {
     const known = this.#all.get(keyOf(asked));
     const wish =
@@ -63,19 +69,19 @@ export class Subscriptions {
     return this.#all.size;
   }
 
-  /** Remembers what was told at once. */
+  /** Records the initial value that was sent for a subscription. */
   told({ value, ...name }: Update): void {
     const known = this.#all.get(keyOf(name));
     if (known) known.told = JSON.stringify(value);
   }
 
-  /** What is to be told now. */
+  /** Returns the updates that are due, and records them as sent. */
   due(nowMs: number, read: (wish: Wish) => Value): Update[] {
     const updates: Update[] = [];
     for (const one of this.#all.values()) {
       const isDue = nowMs >= one.dueMs;
       const isWatched = !one.isCounted && (one.isOnChange || one.intervalMs === 0);
-      // The clock of the site may have been set back.
+      // The site's clock may have been set back.
       const isEarly = one.dueMs - nowMs > one.intervalMs && one.intervalMs > 0;
       if (isEarly) one.dueMs = nextDue(one, nowMs);
       if (!isDue && !isWatched) continue;

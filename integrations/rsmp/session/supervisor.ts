@@ -1,6 +1,7 @@
 /**
- * The other side of a site: a small supervisor, for tests and for people who have none. It takes every
- * site, acknowledges what it gets, and asks what it is told to ask.
+ * The supervisor side of an RSMP connection: a minimal implementation for tests and for users
+ * without a supervision system. It accepts any site, acknowledges every message, and sends requests
+ * on demand.
  */
 import { commands } from '../exchange-list/commands.ts';
 import { statuses } from '../exchange-list/statuses.ts';
@@ -13,7 +14,7 @@ import {
 } from '../exchange-list/versions.ts';
 import { readSiteMessage, type SiteMessage } from '../messages/site-messages.ts';
 
-/** What a site told, beside its acknowledgements. */
+/** A message from a site other than a version, watchdog or acknowledgement message. */
 export type Told = Exclude<
   SiteMessage,
   { readonly type: 'Version' | 'Watchdog' | 'MessageAck' | 'MessageNotAck' }
@@ -24,10 +25,10 @@ export interface SupervisorOptions {
   readonly timestamp: () => string;
   readonly write: (text: string) => void;
   readonly close: () => void;
-  /** The site is ready for questions. */
+  /** Called when the handshake is complete and the site accepts requests. */
   readonly ready: (site: string) => void;
   readonly told: (message: Told) => void;
-  /** The site refused a message. */
+  /** Called when the site rejects a message. */
   readonly refused: (reason: string) => void;
 }
 
@@ -43,7 +44,7 @@ export class SupervisorSession {
     this.#options = options;
   }
 
-  /** Its id, which is that of its main component, too. */
+  /** The site id, which is also the id of the site's main component. */
   get site(): string {
     return this.#site;
   }
@@ -53,7 +54,7 @@ export class SupervisorSession {
     if (!message || message.type === 'MessageAck') return;
     const { ready, refused, told, timestamp, close } = this.#options;
     if (message.type === 'MessageNotAck') {
-      refused(message.rea ?? 'it gives no reason');
+      refused(message.rea ?? 'no reason given');
       return;
     }
     if (message.type === 'Version') {
@@ -84,27 +85,34 @@ export class SupervisorSession {
     if (this.#isReady) this.#send('Watchdog', { wTs: this.#options.timestamp() });
   }
 
-  /** Asks for all values of a status. Returns why that cannot be. */
+  /**
+   * Requests all values of a status. Returns an error message if the SXL does not define the
+   * status.
+   */
   ask(code: string, component = this.#site): string | undefined {
     const sS = this.#valuesOf(code);
-    if (!sS) return `the list ${this.#list} has no status ${code}`;
+    if (!sS) return `SXL ${this.#list} has no status ${code}`;
     this.#send('StatusRequest', { cId: component, sS });
     return undefined;
   }
 
-  /** Asks to be told of changes. */
+  /**
+   * Subscribes to changes of a status. Returns an error message if the SXL does not define the
+   * status.
+   */
   subscribe(code: string, component = this.#site): string | undefined {
     const sS = this.#valuesOf(code)?.map((item) => ({ ...item, uRt: '0', sOc: true }));
-    if (!sS) return `the list ${this.#list} has no status ${code}`;
+    if (!sS) return `SXL ${this.#list} has no status ${code}`;
     this.#send('StatusSubscribe', { cId: component, sS });
     return undefined;
   }
 
   order(code: string, values: Fields, component = this.#site): string | undefined {
     const row = Object.hasOwn(commands, code) ? commands[code] : undefined;
-    if (!row || !isIn(this.#list, row)) return `the list ${this.#list} has no command ${code}`;
+    if (!row || !isIn(this.#list, row)) return `SXL ${this.#list} has no command ${code}`;
     const arg = Object.entries(values).map(([n, v]) => ({ cCI: code, n, cO: row.call, v }));
-    if (arg.length === 0) return `${code} needs ${Object.keys(row.arguments).join(', ')}`;
+    if (arg.length === 0)
+      return `${code} requires the arguments ${Object.keys(row.arguments).join(', ')}`;
     this.#send('CommandRequest', { cId: component, arg });
     return undefined;
   }
