@@ -1,6 +1,7 @@
 /**
- * What a backup appends, acknowledges, requests and commits. (Raft, Ongaro and Ousterhout 2014,
- * section 5.3; "thesis" is Ongaro's.)
+ * Tests how a follower (state `backup`) appends, acknowledges, requests and commits log entries.
+ * Section numbers refer to Raft (Ongaro and Ousterhout 2014); "thesis" refers to Ongaro's
+ * dissertation.
  */
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -38,16 +39,16 @@ const appended = (index: number, term: number, matched: number, commit = 0) => (
   commit,
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
-/** a leads term 1, and its three entries are on b's disk. */
+/** Node a is the leader of term 1, and node b has persisted its three entries. */
 const HOLDING = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
 
-describe('a backup', () => {
+describe('a follower', () => {
   const rows = (...table: ReplicaRow[]) =>
     prove<typeof replicaMachine>(() => replica({ steps: [formed, elected('a', 1)] }), table);
 
   rows(
     {
-      proves: 'writes entries before it acknowledges them (thesis 3.8)',
+      proves: 'persists entries before acknowledging them (thesis 3.8)',
       when: prepare('a', 1, [0, 0], [one, two]),
       says: [
         appended(2, 1, 2),
@@ -55,61 +56,61 @@ describe('a backup', () => {
       ],
     },
     {
-      proves: 'acknowledges what is on its disk (section 5.3)',
+      proves: 'acknowledges entries once they are persisted (section 5.3)',
       given: [prepare('a', 1, [0, 0], [one, two])],
       when: written(1),
       says: [acked('a', 1, 2)],
     },
     {
-      proves: 'acknowledges repeated entries again (section 5.5)',
+      proves: 'acknowledges duplicate entries again (section 5.5)',
       given: HOLDING,
       when: prepare('a', 1, [0, 0], [one, two]),
       says: [acked('a', 1, 3)],
     },
     {
-      proves: 'requests the entries after its last one when there is a gap (section 5.3)',
+      proves: 'requests the entries after its last index when it detects a gap (section 5.3)',
       given: HOLDING,
       when: prepare('a', 1, [1, 5], [entry(1)]),
       says: [nacked('a', 3)],
     },
     {
-      proves: 'requests everything uncommitted when an entry contradicts its log (section 5.3)',
+      proves: 'requests all entries after its commit index when the logs conflict (section 5.3)',
       given: [...HOLDING, beat('a', 1, { leader: 'a', index: 3, commit: 1 }), elected('c', 3)],
       when: prepare('c', 3, [2, 3], [entry(3)]),
       says: [nacked('c', 1)],
     },
     {
-      proves: 'does not ask twice within a moment',
+      proves: 'does not repeat a repair request within repairMs',
       given: [...HOLDING, prepare('a', 1, [1, 5], [entry(1)])],
       when: prepare('a', 1, [1, 6], [entry(1)]),
       says: [],
     },
     {
-      proves: 'asks again when no answer arrives',
+      proves: 'repeats a repair request that gets no response within repairMs',
       given: [...HOLDING, prepare('a', 1, [1, 5], [entry(1)]), timing.repairMs],
       when: prepare('a', 1, [1, 6], [entry(1)]),
       says: [nacked('a', 3)],
     },
     {
-      proves: 'requests more at once when a part of the missing entries has arrived',
+      proves: 'immediately requests the remaining entries after a partial repair',
       given: [...HOLDING, prepare('a', 1, [1, 9]), prepare('a', 1, [1, 3], [entry(1)])],
       when: prepare('a', 1, [1, 10]),
       says: [nacked('a', 4)],
     },
     {
-      proves: 'accepts no entries of an older term (section 5.1)',
+      proves: 'ignores entries sent in an older term (section 5.1)',
       given: [elected('c', 2)],
       when: prepare('a', 1, [0, 0], [one]),
       says: [],
     },
     {
-      proves: 'commits what the leader committed (section 5.3)',
+      proves: 'commits up to the leader’s commit index (section 5.3)',
       given: HOLDING,
       when: beat('a', 1, { leader: 'a', index: 3, commit: 2 }),
       says: [appended(3, 1, 3, 2), committed(1, 1), committed(2, 1)],
     },
     {
-      proves: 'never commits beyond the part that matches the leader’s log (section 5.3)',
+      proves: 'never commits beyond the prefix that matches the leader’s log (section 5.3)',
       given: [...HOLDING, elected('c', 2)],
       when: beat('c', 2, { leader: 'c', index: 4, commit: 3 }),
       says: [nacked('c', 0)],
@@ -123,58 +124,60 @@ describe('a backup', () => {
       context: { commit: 3 },
     },
     {
-      proves: 'requests entries that the leader’s heartbeat shows to be missing (section 5.3)',
+      proves:
+        'requests missing entries when the leader’s heartbeat has a higher index (section 5.3)',
       given: HOLDING,
       when: beat('a', 1, { leader: 'a', index: 5 }),
       says: [nacked('a', 3)],
     },
     {
-      proves: 'ignores heartbeats of nodes that do not lead (section 5.2)',
+      proves: 'ignores heartbeats from nodes other than the leader (section 5.2)',
       given: HOLDING,
       when: beat('c', 1, { leader: 'a', index: 5, commit: 3 }),
       says: [],
     },
     {
-      proves: 'counts only committed entries as matching once there is a newer term (section 5.1)',
+      proves: 'resets its match index to its commit index in a newer term (section 5.1)',
       given: HOLDING,
       when: advanced(2),
       says: [appended(3, 1, 0)],
       context: { term: 2, leader: null, matched: 0 },
     },
     {
-      proves: 'acknowledges nothing to a former leader once it has advanced (section 5.1)',
+      proves:
+        'sends no acknowledgement to the previous leader after entering a newer term (section 5.1)',
       given: [prepare('a', 1, [0, 0], [one]), advanced(2)],
       when: written(1),
       says: [],
     },
     {
-      proves: 'does not go back to the leader of an older term (section 5.1)',
+      proves: 'ignores the leader of an older term (section 5.1)',
       given: [prepare('c', 3, [0, 0], [entry(3)])],
       when: elected('a', 2),
       says: [],
       context: { term: 3, leader: 'c', matched: 1 },
     },
     {
-      proves: 'does not lead when it learns late that it won an older term (section 5.1)',
+      proves: 'does not become leader on a late election result from an older term (section 5.1)',
       given: [prepare('c', 3, [0, 0], [entry(3)])],
       when: elected('b', 2),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'forwards its own requests to the leader (thesis 6.2)',
+      proves: 'forwards local requests to the leader (thesis 6.2)',
       when: request(opening('b')),
       says: [sends('a', { type: 'replica.propose', ticket: 1 })],
     },
     {
-      proves: 'says that no leader is known when there is none',
+      proves: 'rejects a request with a transient error when no leader is known',
       given: [advanced(2)],
       when: request(opening('b')),
       says: [{ ...answered('no leader is known'), transient: true }],
     },
   );
 
-  test('replaces conflicting entries, and all that follow them (section 5.3)', () => {
+  test('replaces a conflicting entry and removes all later entries (section 5.3)', () => {
     const play = replica({ steps: [formed, ...HOLDING, elected('c', 2)] });
     const said = take(play, prepare('c', 2, [1, 1], [entry(2)]));
     expect(termsOf(play)).toEqual([1, 2]);
@@ -183,13 +186,13 @@ describe('a backup', () => {
     ]);
   });
 
-  test('keeps the entries that follow those it already has (section 5.3)', () => {
+  test('does not truncate its log when it receives a duplicate entry (section 5.3)', () => {
     const play = replica({ steps: [formed, ...HOLDING] });
     take(play, prepare('a', 1, [0, 0], [one]));
     expect(termsOf(play)).toEqual([1, 1, 1]);
   });
 
-  test('does not acknowledge replaced entries when their write is done (section 5.3)', () => {
+  test('does not acknowledge replaced entries when their write completes (section 5.3)', () => {
     const play = replica({ steps: [formed, elected('a', 1)] });
     takeAll(play, [prepare('a', 1, [0, 0], [one, two, three]), elected('c', 2)]);
     take(play, prepare('c', 2, [1, 1], [entry(2)]));
@@ -197,7 +200,7 @@ describe('a backup', () => {
     expect(take(play, written(2))).toMatchObject([acked('c', 2, 2)]);
   });
 
-  test('counts new voters from the entry on, and no longer once it is replaced (thesis 4.1)', () => {
+  test('applies a voter change on append, and reverts it if the entry is replaced (thesis 4.1)', () => {
     const play = replica({ steps: [formed, elected('a', 1)] });
     const more = [...voters, voter('d')];
     const change = { term: 1, command: changing(more) };
@@ -210,7 +213,7 @@ describe('a backup', () => {
     expect(only(undone, 'replica.configured')).toMatchObject([{ voters, index: 0 }]);
   });
 
-  test('reports who voted before a change until the change is committed (thesis 4.2.2)', () => {
+  test('reports the previous voter set until a voter change is committed (thesis 4.2.2)', () => {
     const play = replica({ steps: [formed, elected('a', 1)] });
     const fewer = voters.slice(0, 2);
     take(play, prepare('a', 1, [0, 0], [{ term: 1, command: changing(fewer) }]));
@@ -221,7 +224,7 @@ describe('a backup', () => {
   });
 });
 
-test('the context of a backup is plain JSON', () => {
+test('the context of a follower is plain JSON', () => {
   const play = replica();
   for (const step of [...HOLDING, prepare('a', 1, [1, 9]), advanced(2), elected('c', 2)]) {
     take(play, step);

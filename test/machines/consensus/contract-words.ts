@@ -1,6 +1,6 @@
 /**
- * Fixtures for tests of contract changes: three timings, and the commands that lead from one to
- * another.
+ * Fixtures for tests of changes to the cluster configuration (`contract`): three sets of timing
+ * parameters, and the commands that switch between them.
  */
 import {
   apply,
@@ -36,7 +36,9 @@ export const withdraw = (to = second): Command => ({
   kind: 'contract.withdraw',
   next: digestOf(to),
 });
-/** The state after a, b and c were admitted and these commands applied. */
+/**
+ * Returns the replicated state after admitting nodes a, b and c and applying the given commands.
+ */
 export const agreed = (...commands: Command[]): State =>
   [...['a', 'b', 'c'].map((node) => admitting(node)), ...commands].reduce<State>(
     apply,

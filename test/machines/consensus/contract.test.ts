@@ -1,4 +1,7 @@
-/** What the machine of the contract tells the node's other machines, the log and the store. */
+/**
+ * Tests the events, log commands and storage writes that the cluster configuration machine
+ * (`contract`) emits.
+ */
 import { describe, expect, test } from 'vitest';
 import { type ContractInput, contractMachine } from '../../../machines/consensus/contract.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
@@ -58,7 +61,7 @@ const writes = (ticket: number) => ({
 });
 const told = (rest: object) => ({ type: 'contract.changed', ...rest });
 
-/** Node b of the members a, b and c. Its view contains a. */
+/** Starts node b in a cluster with members a, b and c. Only a is in its view. */
 const START: Said[] = [formed, restored(), joined('a'), joined('c'), left('c')];
 const played = (rest: Partial<ContractInput> = {}) =>
   new Play(contractMachine, { ...input, ...rest });
@@ -70,33 +73,33 @@ const rows = (...table: Row<typeof contractMachine>[]) => {
   }, table);
 };
 
-describe('a prepared contract', () => {
+describe('a prepared cluster configuration', () => {
   rows(
     {
-      proves: 'is reported to the other machines, which keep their timing, and stored',
+      proves: 'is persisted and reported to the other machines, with the active timing unchanged',
       when: committed(prepare()),
       says: [told({ timing: first, former: [], next: second, changes: [] }), writes(1)],
     },
     {
-      proves: 'is acknowledged when it is on disk, not before',
+      proves: 'is acknowledged only after it is persisted',
       given: [committed(prepare()), retryMs * 3],
       when: written(1),
       says: [asks(ready('b'))],
     },
     {
-      proves: 'is acknowledged again until the log has the acknowledgement',
+      proves: 'is acknowledged repeatedly until the acknowledgement is committed',
       given: [committed(prepare()), written(1)],
       when: retryMs * 2,
       says: [asks(ready('b')), asks(ready('b'))],
     },
     {
-      proves: 'is not acknowledged again once the log has the acknowledgement',
+      proves: 'is not acknowledged again once the acknowledgement is committed',
       given: [committed(prepare()), written(1), committed(ready('b'))],
       when: retryMs * 5,
       says: [],
     },
     {
-      proves: 'is learned from a snapshot as well',
+      proves: 'is also restored from a snapshot',
       when: restored(prepare()),
       says: [told({ timing: first, next: second }), writes(1)],
     },
@@ -125,19 +128,19 @@ describe('the leader', () => {
     expect(askedIn([elected('b', 2)], 60_000)).toEqual([]);
   });
 
-  test('switches when all members in its view are ready, and names those that are absent', () => {
+  test('proposes the switch when all members in its view are ready, and lists the absent members', () => {
     expect(askedIn([...HALF, committed(ready('a'))], settleMs * 2)).toMatchObject([switched('c')]);
   });
 
-  test('waits for a present member that is not ready, however long', () => {
+  test('waits indefinitely for a live member that is not ready', () => {
     expect(askedIn(HALF, 60_000)).toEqual([]);
   });
 
-  test('proposes the switch when that member has gone', () => {
+  test('proposes the switch once a member that is not ready has left the view', () => {
     expect(askedIn([...HALF, left('a')], settleMs * 2)).toMatchObject([switched('a', 'c')]);
   });
 
-  test('gives absent members time to return, counted anew in each term', () => {
+  test('waits settleMs for absent members, and restarts the wait in each term', () => {
     const all = [...HALF, committed(ready('a'))];
     expect(askedIn(all, settleMs - 1)).toEqual([]);
     const again = [...all, settleMs - 1, lost(2), elected('b', 3)];
@@ -145,16 +148,16 @@ describe('the leader', () => {
     expect(askedIn([...all, committed(ready('c'))], settleMs * 2)).toMatchObject([switched()]);
   });
 
-  test('that no longer leads proposes nothing', () => {
+  test('proposes nothing after losing leadership', () => {
     expect(askedIn([...HALF, committed(ready('a')), lost(2)], 60_000)).toEqual([]);
     expect(askedIn([...HALF, committed(ready('a')), elected('a', 3)], 60_000)).toEqual([]);
   });
 });
 
-describe('a contract in force', () => {
+describe('an active cluster configuration', () => {
   const PREPARED = [prepare(), ready('a'), ready('b'), ready('c')].map(committed);
   rows({
-    proves: 'has its new timing reported with the changed keys, and is stored',
+    proves: 'is persisted and reported with its new timing and the changed keys',
     given: PREPARED,
     when: committed(switching()),
     says: [
@@ -168,7 +171,7 @@ describe('a contract in force', () => {
     context: { timing: second },
   });
 
-  test('is not undone when the log is replayed from an earlier entry', () => {
+  test('is not reverted when the log is replayed from an earlier entry', () => {
     const { contract = null } = agreed(...change());
     const play = played({ timing: second, agreed: contract });
     expect(play.hear(formed)).toMatchObject([
@@ -181,7 +184,7 @@ describe('a contract in force', () => {
     expect(isPlain((play.snapshot as { context: unknown }).context)).toBe(true);
   });
 
-  test('is learned at once by a node that starts with the file of a former contract', () => {
+  test('is applied immediately by a node that starts with an outdated district file', () => {
     const play = played();
     play.hear(formed);
     expect(play.hear(restored(...change()))).toMatchObject([

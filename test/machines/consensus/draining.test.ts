@@ -1,6 +1,6 @@
 /**
- * A primary that stops accepts no more commands, brings a successor up to date, and names it.
- * (Ongaro's thesis, section 3.10.)
+ * Tests leadership transfer: a stopping leader rejects new commands, brings a successor up to date
+ * and reports which voters have its whole log (Ongaro's dissertation, section 3.10).
  */
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -30,24 +30,24 @@ import {
 const { probeTimeoutMs } = lan();
 const stopping = { type: 'node.stopping' as const };
 const drained = (...holders: string[]) => ({ type: 'replica.drained', holders });
-/** b leads term 1, and all its entries are committed. */
+/** Node b is the leader of term 1, and all its entries are committed. */
 const OPEN = [elected('b', 1), written(1), ack('a', 1, 1)];
-/** Another entry is on its way when b is asked to stop. */
+/** Node b is asked to stop while one entry is still uncommitted. */
 const STOPPED = [...OPEN, request(admitting('b')), stopping];
 
 const rows = (...table: ReplicaRow[]) => prove<typeof replicaMachine>(() => replica(), table);
 
-describe('a primary that is asked to stop', () => {
+describe('a stopping leader', () => {
   rows(
     {
-      proves: 'hands over at once when another voter has all its entries',
+      proves: 'hands over immediately if another voter has all its entries',
       given: OPEN,
       when: stopping,
       says: [drained('a')],
       state: { draining: 'drained' },
     },
     {
-      proves: 'waits for a voter with all entries, and sends the uncommitted ones again',
+      proves: 'retransmits uncommitted entries and waits for a voter to acknowledge them all',
       given: [...OPEN, request(admitting('b'))],
       when: stopping,
       says: [prepared(ALL, [1, 1], [1])],
@@ -60,33 +60,33 @@ describe('a primary that is asked to stop', () => {
       says: [drained('c')],
     },
     {
-      proves: 'goes on committing',
+      proves: 'continues to commit entries',
       given: [...STOPPED, written(2)],
       when: ack('c', 1, 2),
       says: [{ type: 'replica.appended' }, committed(2, 1), {}, drained('c')],
     },
     {
-      proves: 'does not wait for a learner, nor for another store',
+      proves: 'ignores acknowledgements from a learner or from a voter with a different store',
       given: [...STOPPED, ack('x', 1, 2)],
       when: ack('c', 1, 2, 'another'),
       says: [],
       state: { draining: 'waiting' },
     },
     {
-      proves: 'stops waiting in time for the election, and reports that no voter has all entries',
+      proves: 'times out early enough for an election, and reports that no voter has all entries',
       given: STOPPED,
       when: probeTimeoutMs / 2,
       says: [drained()],
       state: { draining: 'drained' },
     },
     {
-      proves: 'refuses commands for the time being, because there will be a new leader',
+      proves: 'rejects local commands with a transient error, because a new leader will be elected',
       given: STOPPED,
       when: request(admitting('x')),
-      says: [{ ...answered('this node does not lead'), transient: true }],
+      says: [{ ...answered('this node is not the leader'), transient: true }],
     },
     {
-      proves: 'refuses commands of other nodes too',
+      proves: 'also rejects commands forwarded by other nodes',
       given: STOPPED,
       when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
       says: [sends('a', { type: 'replica.answer', ticket: 7, transient: true })],
@@ -98,7 +98,7 @@ describe('a primary that is asked to stop', () => {
       says: [prepared('c', [1, 1], [1])],
     },
     {
-      proves: 'still sends missing entries to a node that makes no progress',
+      proves: 'still retransmits entries to a node that makes no progress',
       given: [...STOPPED, beat('c', 1, { leader: 'b', index: 1 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
       says: [prepared('c', [1, 1], [1])],
@@ -110,10 +110,15 @@ describe('a primary that is asked to stop', () => {
       state: 'backup',
       context: { leader: 'c', term: 2 },
     },
-    { proves: 'steps down for a newer term', given: STOPPED, when: advanced(2), state: 'backup' },
-    { proves: 'steps down with the election', given: STOPPED, when: lost(1), state: 'backup' },
+    { proves: 'steps down in a newer term', given: STOPPED, when: advanced(2), state: 'backup' },
     {
-      proves: 'that is elected again nevertheless opens its term, and drains again',
+      proves: 'steps down when the election machine reports the loss of leadership',
+      given: STOPPED,
+      when: lost(1),
+      state: 'backup',
+    },
+    {
+      proves: 'opens the new term and drains again if it is re-elected',
       given: STOPPED,
       when: elected('b', 2),
       state: { draining: 'waiting' },
@@ -126,7 +131,7 @@ describe('a primary that is asked to stop', () => {
     expect(take(play, stopping)).toContainEqual(drained());
   });
 
-  test('has written and sent all entries that were waiting', () => {
+  test('writes and sends all queued entries', () => {
     const play = replica({ steps: [formed, elected('b', 1)] });
     takeAll(play, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
     const said = take(play, stopping);

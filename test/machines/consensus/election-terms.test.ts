@@ -1,6 +1,7 @@
 /**
- * In every role, a newer term ends the present one. An older term, or a node that has no right to
- * claim a term, changes nothing. (Raft, Ongaro and Ousterhout 2014, section 5.1.)
+ * Tests term handling in every role: a newer term ends the current one, whereas a message with an
+ * older term or from an ineligible node changes nothing (Raft, Ongaro and Ousterhout 2014, section
+ * 5.1).
  */
 import { describe, expect, test } from 'vitest';
 import { takeAll } from '../table.ts';
@@ -29,9 +30,12 @@ import {
 } from './election-words.ts';
 
 const FOLLOWER_OF_A: readonly ElectionStep[] = [beat('a', 2, 'a')];
-/** A log that ends later than ours: its owner does not vote for us, and we may vote for it. */
+/**
+ * A log that is more up to date than node b's. A node with this log does not vote for b, but b may
+ * vote for that node.
+ */
 const LATER = [2, 9] as const;
-/** A log that ends earlier than ours: we do not vote for its owner. */
+/** A log that is less up to date than node b's, so b does not vote for a node with this log. */
 const EARLIER = [2, 1] as const;
 
 const ROLES: readonly [string, readonly ElectionStep[]][] = [
@@ -46,7 +50,7 @@ describe.each(ROLES)('%s', (role, given) => {
   const isLeader = role === 'a leader';
   const lostFirst = isLeader ? [says.lost(3)] : role === 'a follower' ? [says.lost(2)] : [];
 
-  test('enters the newer term of a refused vote, and follows nobody in it', () => {
+  test('enters the newer term of a vote rejection, and has no leader in that term', () => {
     const play = leaderless();
     takeAll(play, given);
     const said = play.hear(denial('c', 7, LATER));
@@ -56,21 +60,21 @@ describe.each(ROLES)('%s', (role, given) => {
     if (isLeader) expect(said).toMatchObject([...lostFirst, says.advanced(7)]);
   });
 
-  test('follows the leader of a newer term on its heartbeat', () => {
+  test('follows the leader of a newer term after receiving its heartbeat', () => {
     const play = leaderless();
     takeAll(play, [...given, beat('c', 7), beat('c', 7, 'c')]);
     expect(play.snapshot.context).toMatchObject({ term: 7, leader: 'c', followers: {} });
     expect(play.value).toEqual({ follower: 'following' });
   });
 
-  test('does not follow a second leader of its term', () => {
+  test('does not follow a second leader in the same term', () => {
     const play = leaderless();
     takeAll(play, [...given, beat('c', 7), beat('c', 7, 'c')]);
     play.hear(beat('a', 7, 'a'));
     expect(play.snapshot.context).toMatchObject({ term: 7, leader: 'c' });
   });
 
-  test("ignores the end of another machine's write", () => {
+  test('ignores the completion of another machine’s write', () => {
     const play = leaderless();
     takeAll(play, given);
     const before = play.value;
@@ -82,21 +86,22 @@ describe.each(ROLES)('%s', (role, given) => {
 describe('a leader', () => {
   rows(
     {
-      proves: 'steps down for a claim of a newer term that it cannot vote for, and refuses it',
+      proves: 'steps down on a vote request with a newer term and an outdated log, and rejects it',
       given: LEADING,
       when: claim('c', 7, EARLIER),
       says: [says.lost(3), says.advanced(7), says.vote('c', 7, false)],
       state: LEADERLESS,
     },
     {
-      proves: 'steps down for a claim that it can vote for, and promises its vote',
+      proves:
+        'steps down on a vote request with a newer term and a current log, and persists its vote',
       given: LEADING,
       when: claim('c', 7),
       says: [says.lost(3), says.advanced(7), says.write(2, 7, 'c')],
       state: VOTING,
     },
     {
-      proves: 'refuses a claim of an older term',
+      proves: 'rejects a vote request from an older term',
       given: LEADING,
       when: claim('c', 2),
       says: [says.vote('c', 3, false)],
@@ -115,7 +120,7 @@ describe('a candidate', () => {
       state: { candidate: 'asking' },
     },
     {
-      proves: 'does not count the vote of a node for the store of another',
+      proves: 'does not count a vote from a node that uses another voter’s store id',
       given: ASKING,
       when: vote('x', 3, OURS, 'sc'),
       says: [],
@@ -124,7 +129,7 @@ describe('a candidate', () => {
   );
 });
 
-test('a node that polls enters the newer term of a refusal', () => {
+test('a node in the pre-vote phase enters the newer term of a rejection', () => {
   const play = leaderless();
   takeAll(play, [timing.placeSpacingMs]);
   expect(play.value).toBe('prospective');
@@ -132,8 +137,8 @@ test('a node that polls enters the newer term of a refusal', () => {
   expect(play.snapshot.context).toMatchObject({ term: 7 });
 });
 
-describe('the log decides who votes', () => {
-  test('a node that is removed from the voters no longer stands, and one that is added does', () => {
+describe('the log determines who votes and who is eligible:', () => {
+  test('a node stops campaigning when it is removed from the voter set, and resumes when it is added', () => {
     const play = started();
     takeAll(play, [appended(OURS), configured([voter('a'), voter('c')])]);
     play.pass(timing.placeSpacingMs * 40);
@@ -142,13 +147,13 @@ describe('the log decides who votes', () => {
     expect(play.value).toBe('prospective');
   });
 
-  test('the votes of added voters are needed from then on', () => {
+  test('added voters immediately count towards the quorum size', () => {
     const play = leaderless();
     takeAll(play, [configured(['a', 'b', 'c', 'd', 'e'].map(voter)), ...ASKING]);
     expect(play.value).not.toBe('leader');
   });
 
-  test('a node refuses candidates whose log is shorter than its own', () => {
+  test('a node rejects candidates whose log is shorter than its own', () => {
     const play = leaderless();
     const later = [2, 6] as const;
     takeAll(play, [appended(later)]);
@@ -159,7 +164,7 @@ describe('the log decides who votes', () => {
   });
 });
 
-test('a leader that is the only voter goes on leading', () => {
+test('a leader that is the only voter remains leader', () => {
   const play = leaderless();
   takeAll(play, [configured([voter('b')]), timing.placeSpacingMs, written(1)]);
   expect(play.value).toBe('leader');
@@ -167,7 +172,7 @@ test('a leader that is the only voter goes on leading', () => {
   expect(play.value).toBe('leader');
 });
 
-test('new delays apply as soon as the contract has changed', () => {
+test('new election delays apply as soon as the cluster configuration changes', () => {
   const untilItAsksMs = (times: number) => {
     const play = leaderless();
     const placeSpacingMs = timing.placeSpacingMs * times;
@@ -177,7 +182,7 @@ test('new delays apply as soon as the contract has changed', () => {
       former: [],
       changes: [],
     });
-    // It follows and then loses a leader, so that its turn is counted anew.
+    // The node follows a leader and then loses it, which restarts the election timer.
     takeAll(play, [beat('c', 2, 'c'), beat('c', 2)]);
     const sinceMs = play.nowMs;
     while (play.value !== 'prospective') play.pass(1);

@@ -1,6 +1,6 @@
 /**
- * Fixtures for tests of the election: the messages that a voter receives and sends, and the steps
- * by which b becomes leader.
+ * Fixtures for election tests: the messages that a voter receives and sends, and the steps that
+ * make node b the leader.
  */
 import { type ElectionInput, electionMachine } from '../../../machines/consensus/election.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
@@ -12,7 +12,7 @@ export const timing = lan();
 export const voter = (node: string) => ({ node, store: `s${node}` });
 export const voters = ['a', 'b', 'c'].map(voter);
 
-/** The end of a log: last term, last index. */
+/** The term and index of the last entry of a log. */
 export type End = readonly [number, number];
 export const OURS: End = [2, 5];
 
@@ -68,7 +68,10 @@ export const written = (ticket: number) => ({
 export const suspected = (peer: string) =>
   ({ type: 'detector.suspected', peer, reason: 'silent', phi: 9 }) as const;
 
-/** Node b of the voters a, b and c, in term 2. Its log ends at (2, 5), and it has no leader. */
+/**
+ * Starts node b in term 2, without a leader. `leaderless` also sets the voters a, b and c and a
+ * last log entry with term 2 and index 5.
+ */
 export const started = (rest: Partial<ElectionInput> = {}) => {
   const stored = { term: 2, votedFor: null };
   return new Play(electionMachine, { id: 'b', store: 'sb', timing, stored, ...rest });
@@ -102,7 +105,9 @@ export type ElectionRow = Row<typeof electionMachine>;
 export type ElectionStep = Step<typeof electionMachine>;
 export const rows = (...table: ElectionRow[]) => prove(leaderless, table);
 
-/** b polls, c grants the poll, b stands in term 3 and wins with c's vote. */
+/**
+ * Steps to leadership: node c grants b's pre-vote, b campaigns in term 3 and wins with c's vote.
+ */
 export const STANDING: readonly ElectionStep[] = [timing.placeSpacingMs, lean('c', 3)];
 export const ASKING: readonly ElectionStep[] = [...STANDING, written(1)];
 export const LEADING: readonly ElectionStep[] = [...ASKING, vote('c', 3)];

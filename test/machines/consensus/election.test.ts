@@ -1,6 +1,6 @@
 /**
- * Who becomes a candidate, who follows, and when a leader steps down. (Raft, Ongaro and Ousterhout
- * 2014; "thesis" is Ongaro's.)
+ * Tests the transitions between candidate, follower and leader. Section numbers refer to Raft
+ * (Ongaro and Ousterhout 2014); "thesis" refers to Ongaro's dissertation.
  */
 import { describe, expect, test } from 'vitest';
 import { ALL } from '../../../protocol/cluster/event.ts';
@@ -39,53 +39,53 @@ const drained = (...holders: string[]) => ({ type: 'replica.drained' as const, h
 describe('a candidate', () => {
   rows(
     {
-      proves: 'claims only after its own vote is written (section 5.2; thesis 3.8)',
+      proves: 'requests votes only after its own vote is persisted (section 5.2; thesis 3.8)',
       given: STANDING,
       when: written(1),
       says: [sends(ALL, { type: 'election.claim', term: 3, transfer: false, ...end(OURS) })],
       state: { candidate: 'asking' },
     },
     {
-      proves: 'leads with the votes of a majority (section 5.2)',
+      proves: 'becomes leader with the votes of a majority (section 5.2)',
       given: ASKING,
       when: vote('c', 3),
       says: [says.elected('b', 3), { type: 'clock.wake', id: 'election:quorum' }],
       state: 'leader',
     },
     {
-      proves: 'does not lead by a vote of another store',
+      proves: 'does not count the vote of a voter with a different store',
       given: ASKING,
       when: vote('c', 3, OURS, 'another'),
       state: { candidate: 'asking' },
     },
     {
-      proves: 'does not lead by a vote of a former term (section 5.2)',
+      proves: 'does not count a vote from an earlier term (section 5.2)',
       given: ASKING,
       when: vote('c', 2),
       state: { candidate: 'asking' },
     },
     {
-      proves: 'votes for nobody else in its term (section 5.2)',
+      proves: 'does not vote for another candidate in the same term (section 5.2)',
       given: ASKING,
       when: claim('c', 3, [2, 9]),
       says: [says.vote('c', 3, false)],
       state: { candidate: 'asking' },
     },
     {
-      proves: 'follows who won its term (section 5.2)',
+      proves: 'follows the node that won the election in its term (section 5.2)',
       given: ASKING,
       when: beat('c', 3, 'c'),
       says: [says.elected('c', 3)],
       state: FOLLOWING,
     },
     {
-      proves: 'gives up after a round, and polls again for the next term (section 5.2)',
+      proves: 'times out after one round, and starts a pre-vote for the next term (section 5.2)',
       given: [...ASKING, timing.placeSpacingMs * 2],
       when: timing.placeSpacingMs * 4,
       says: [sends(ALL, { type: 'election.poll', term: 4 })],
     },
     {
-      proves: 'gives up when a snapshot brings its log into a newer term (section 5.1)',
+      proves: 'stops campaigning when it installs a snapshot from a newer term (section 5.1)',
       given: STANDING,
       when: appended([5, 9]),
       says: [says.advanced(5)],
@@ -93,7 +93,8 @@ describe('a candidate', () => {
       context: { term: 5, votedFor: null },
     },
     {
-      proves: 'of a former round does not claim when its write is late (thesis 3.8)',
+      proves:
+        'does not request votes if its write completes after the round has timed out (thesis 3.8)',
       given: [...STANDING, timing.placeSpacingMs * 2],
       when: written(1),
       says: [],
@@ -101,7 +102,7 @@ describe('a candidate', () => {
     },
   );
 
-  test('needs three votes of five, and counts nobody twice (section 5.2)', () => {
+  test('needs three of five votes, and does not count a duplicate vote (section 5.2)', () => {
     const play = started();
     takeAll(play, [appended(OURS), configured(['a', 'b', 'c', 'd', 'e'].map(voter)), 150]);
     takeAll(play, [lean('c', 3), lean('c', 3)]);
@@ -112,7 +113,7 @@ describe('a candidate', () => {
     expect(play.value).toBe('leader');
   });
 
-  test('that is the only voter leads as soon as its vote is written (section 5.2)', () => {
+  test('that is the only voter becomes leader as soon as its vote is persisted (section 5.2)', () => {
     const play = started();
     takeAll(play, [appended(OURS), configured([voter('b')]), 0]);
     expect(play.value).toEqual({ candidate: 'writing' });
@@ -125,21 +126,23 @@ describe('a follower', () => {
   const given = [beat('a', 2, 'a')];
   rows(
     {
-      proves: 'follows no leader that has resigned, though it still beats (seeds 4 and 8)',
+      proves:
+        'stops following a leader that has stepped down but still sends heartbeats (seeds 4 and 8)',
       given,
       when: beat('a', 2),
       says: [says.lost(2)],
       state: LEADERLESS,
     },
     {
-      proves: 'is not kept from an election by the beats of a leader that has resigned',
+      proves:
+        'stays leaderless when it receives more heartbeats from a leader that has stepped down',
       given: [...given, beat('a', 2)],
       when: beat('a', 2),
       says: [],
       state: LEADERLESS,
     },
     {
-      proves: 'ignores claims while it receives a leader’s heartbeats (thesis 4.2.3)',
+      proves: 'ignores vote requests while it receives the leader’s heartbeats (thesis 4.2.3)',
       given,
       when: claim('c', 3, [2, 9]),
       says: [],
@@ -147,21 +150,21 @@ describe('a follower', () => {
       context: { term: 2 },
     },
     {
-      proves: 'accepts a claim that its leader asked for (thesis 3.10)',
+      proves: 'grants a vote request that is part of a leadership transfer (thesis 3.10)',
       given,
       when: claim('c', 3, OURS, true),
       says: [says.advanced(3), says.write(1, 3, 'c')],
       state: VOTING,
     },
     {
-      proves: 'gives no vote to a transfer that is behind its log (section 5.4.1)',
+      proves: 'does not vote for a transfer target whose log is behind its own (section 5.4.1)',
       given,
       when: claim('c', 3, [2, 4], true),
       says: [],
       state: FOLLOWING,
     },
     {
-      proves: 'stands at once when its leader hands over, and no longer follows it (thesis 3.10)',
+      proves: 'campaigns immediately when the leader transfers leadership to it (thesis 3.10)',
       given,
       when: heard('a', { type: 'election.handover', term: 2 }),
       says: [says.advanced(3), says.write(1, 3, 'b')],
@@ -169,13 +172,14 @@ describe('a follower', () => {
       context: { leader: null },
     },
     {
-      proves: 'marks its claim as a handover by its leader (thesis 4.2.3)',
+      proves: 'marks its vote request as a leadership transfer after a handover (thesis 4.2.3)',
       given: [...given, heard('a', { type: 'election.handover', term: 2 })],
       when: written(1),
       says: [sends(ALL, { type: 'election.claim', transfer: true })],
     },
     {
-      proves: 'does not mark a later claim as a handover, if the first one failed (thesis 4.2.3)',
+      proves:
+        'does not mark later vote requests as a transfer if the transfer failed (thesis 4.2.3)',
       given: [
         ...given,
         heard('a', { type: 'election.handover', term: 2 }),
@@ -187,21 +191,21 @@ describe('a follower', () => {
       says: [sends(ALL, { type: 'election.claim', term: 4, transfer: false })],
     },
     {
-      proves: 'does not stand for the handover of a former term (section 5.1)',
+      proves: 'ignores a handover from an earlier term (section 5.1)',
       given: [beat('a', 3, 'a')],
       when: heard('a', { type: 'election.handover', term: 2 }),
       says: [],
       state: FOLLOWING,
     },
     {
-      proves: 'keeps its leader as long as it receives its heartbeats (section 5.2)',
+      proves: 'keeps following the leader while it receives the leader’s heartbeats (section 5.2)',
       given: [...given, 1000, beat('a', 2, 'a'), 1000, prepare('a', 2)],
       when: 1000,
       says: [],
       state: FOLLOWING,
     },
     {
-      proves: 'loses a leader that falls silent (section 5.2)',
+      proves: 'starts a pre-vote when the leader’s heartbeats time out (section 5.2)',
       given: [...given, timing.leaderSilenceMs - 1],
       when: 1,
       says: [says.lost(2), sends(ALL, { type: 'election.poll', term: 3 })],
@@ -209,21 +213,21 @@ describe('a follower', () => {
       context: { leader: null, lost: 'a' },
     },
     {
-      proves: 'loses a leader that left the view, and reports why',
+      proves: 'becomes leaderless when the leader leaves the view, and reports the reason',
       given,
-      when: { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'said goodbye' },
-      says: [{ ...says.lost(2), reason: 'said goodbye' }],
+      when: { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'graceful shutdown' },
+      says: [{ ...says.lost(2), reason: 'graceful shutdown' }],
       state: LEADERLESS,
     },
     {
-      proves: 'ignores the silence of other nodes',
+      proves: 'ignores the suspicion of a node other than the leader',
       given,
       when: suspected('c'),
       says: [],
       state: FOLLOWING,
     },
     {
-      proves: 'follows the leader of a newer term at once (section 5.1)',
+      proves: 'immediately follows the leader of a newer term (section 5.1)',
       given,
       when: prepare('c', 4),
       says: [says.advanced(4), says.elected('c', 4)],
@@ -237,7 +241,8 @@ describe('a follower', () => {
       context: { leader: 'a', term: 4 },
     },
     {
-      proves: 'does not follow a leader that only others name (section 5.2)',
+      proves:
+        'does not follow a leader that it knows only from other nodes’ heartbeats (section 5.2)',
       when: beat('c', 2, 'a'),
       says: [],
       state: LEADERLESS,
@@ -249,40 +254,48 @@ describe('a leader', () => {
   const due = { type: 'clock.due', id: 'election:quorum', atMs: 0 } as const;
   rows(
     {
-      proves: 'that receives a majority’s heartbeats goes on leading (thesis 6.2)',
+      proves: 'remains leader while it receives heartbeats from a majority (thesis 6.2)',
       given: [...LEADING, 1000, beat('c', 3, 'b')],
       when: timing.leaderSilenceMs - 1000,
       says: [{ type: 'clock.wake', id: 'election:quorum' }],
       state: 'leader',
     },
     {
-      proves: 'that receives no majority’s heartbeats steps down (thesis 6.2)',
+      proves: 'steps down if it does not receive heartbeats from a majority (thesis 6.2)',
       given: LEADING,
       when: timing.leaderSilenceMs,
       says: [says.lost(3)],
       state: LEADERLESS,
     },
     {
-      proves: 'whose clock stood still steps down: rights of way and its lease are timed by it',
+      proves:
+        'steps down if its clock jumps, because rights of way and the lease depend on that clock',
       given: LEADING,
       when: { type: 'clock.jumped', byMs: 5000 },
-      says: [{ ...says.lost(3), reason: /its clock, which is the time of its term/ }],
+      says: [
+        {
+          ...says.lost(3),
+          reason: expect.stringContaining('the local clock, which defines cluster time'),
+        },
+      ],
       state: LEADERLESS,
     },
     {
-      proves: 'counts only beats that name it as the leader of its term (thesis 6.2)',
+      proves:
+        'counts only heartbeats that identify it as the leader of the current term (thesis 6.2)',
       given: [...LEADING, 1000, beat('c', 3, 'a'), beat('a', 2, 'b'), beat('a', 3)],
       when: timing.leaderSilenceMs - 1000,
       says: [says.lost(3)],
     },
     {
-      proves: 'does not count the beats of another store of a voter (thesis 6.2)',
+      proves: 'does not count heartbeats from a voter with a different store (thesis 6.2)',
       given: [...LEADING, 1000, beat('c', 3, 'b', { store: 'another' })],
       when: timing.leaderSilenceMs - 1000,
       says: [says.lost(3)],
     },
     {
-      proves: 'counts a node once that is among the voters with an old store too (thesis 6.2)',
+      proves:
+        'counts a node once if both its old and its new store are in the voter set (thesis 6.2)',
       given: [
         ...LEADING,
         configured([...voters, { node: 'c', store: 'anew' }]),
@@ -300,68 +313,68 @@ describe('a leader', () => {
       state: LEADERLESS,
     },
     {
-      proves: 'steps down for the leader of a newer term, and follows it (section 5.1)',
+      proves: 'steps down and follows the leader of a newer term (section 5.1)',
       given: LEADING,
       when: prepare('a', 4),
       says: [says.lost(3), says.advanced(4), says.elected('a', 4)],
       state: FOLLOWING,
     },
     {
-      proves: 'steps down for a claim of a newer term, and votes (section 5.1)',
+      proves: 'steps down and votes when it receives a vote request for a newer term (section 5.1)',
       given: LEADING,
       when: claim('a', 4),
       says: [says.lost(3), says.advanced(4), says.write(2, 4, 'a')],
       state: VOTING,
     },
     {
-      proves: 'refuses polls (thesis 9.6)',
+      proves: 'rejects pre-vote requests (thesis 9.6)',
       given: LEADING,
       when: poll('a', 4),
       says: [says.lean('a', 3, false)],
       state: 'leader',
     },
     {
-      proves: 'grants the poll it refused when it steps down itself (thesis 9.6)',
+      proves: 'grants a previously rejected pre-vote when it steps down (thesis 9.6)',
       given: [...LEADING, poll('a', 4)],
       when: timing.leaderSilenceMs,
       says: [says.lost(3), says.lean('a', 4, true)],
     },
     {
-      proves: 'ignores a late answer to a poll (thesis 9.6)',
+      proves: 'ignores a late pre-vote response (thesis 9.6)',
       given: LEADING,
       when: lean('a', 4),
       says: [],
       state: 'leader',
     },
     {
-      proves: 'ignores the alarms of other machines',
+      proves: 'ignores the timers of other machines',
       given: LEADING,
       when: { ...due, id: 'electorate:look' },
       says: [],
       state: 'leader',
     },
     {
-      proves: 'that stops hands over to a voter that has its whole log (thesis 3.10)',
+      proves: 'that is stopping hands over to a voter that has its whole log (thesis 3.10)',
       given: [...LEADING, beat('a', 3, 'b', { index: 6 }), beat('c', 3, 'b', { index: 7 })],
       when: drained('a'),
       says: [sends('a', { type: 'election.handover', term: 3 })],
     },
     {
       proves:
-        'that stops hands over to the longest log, if no voter has all entries in time (thesis 3.10)',
+        'that is stopping hands over to the voter with the longest log if none catches up (thesis 3.10)',
       given: [...LEADING, beat('a', 3, 'b', { index: 6 }), beat('c', 3, 'b', { index: 7 })],
       when: drained(),
       says: [sends('c', { type: 'election.handover', term: 3 })],
     },
     {
       proves:
-        'that stops hands over to the first by name, if several have all entries (thesis 3.10)',
+        'that is stopping hands over to the lowest id if several voters have all entries (thesis 3.10)',
       given: [...LEADING, beat('a', 3, 'b', { index: 6 }), beat('c', 3, 'b', { index: 7 })],
       when: drained('a', 'c'),
       says: [sends('a', { type: 'election.handover', term: 3 })],
     },
     {
-      proves: 'that stops does not hand over to a voter that has fallen silent (thesis 3.10)',
+      proves: 'that is stopping does not hand over to an unresponsive voter (thesis 3.10)',
       given: [
         ...LEADING,
         beat('c', 3, 'b', { index: 9 }),
@@ -374,7 +387,7 @@ describe('a leader', () => {
     },
     {
       proves:
-        'that stops does not hand over to who does not vote, nor to another store (thesis 3.10)',
+        'that is stopping does not hand over to a learner or to a voter with a different store (thesis 3.10)',
       given: [...LEADING, beat('x', 3, 'b'), beat('c', 3, 'b', { store: 'another' })],
       when: drained('c', 'x'),
       says: [],
@@ -382,7 +395,7 @@ describe('a leader', () => {
   );
 });
 
-test('a node whose voters are not known yet votes, but does not stand (thesis 4.2.2)', () => {
+test('a node that does not know the voter set yet votes but does not campaign (thesis 4.2.2)', () => {
   const play = started();
   expect(play.pass(10_000)).toEqual([]);
   expect(take(play, claim('a', 3, [0, 0]))).toMatchObject([
@@ -391,7 +404,7 @@ test('a node whose voters are not known yet votes, but does not stand (thesis 4.
   ]);
 });
 
-test('the context is plain JSON, whatever happens', () => {
+test('the context is plain JSON after every step', () => {
   const play = leaderless();
   for (const step of [...LEADING, poll('a', 4), beat('c', 3, 'b'), claim('a', 4), written(2)]) {
     take(play, step);

@@ -1,4 +1,4 @@
-/** Which changes of the voters the leader proposes. (Thesis, sections 4.1 and 4.4.) */
+/** Tests which voter changes the leader proposes (Ongaro's dissertation, sections 4.1 and 4.4). */
 import { describe, expect, test } from 'vitest';
 import { withPair } from '../../../machines/collections/immutable-map.ts';
 import {
@@ -32,14 +32,15 @@ const pairsOf = (
 ): Context['peers'] => some.reduce((pairs, [node, known]) => withPair(pairs, node, known), others);
 
 /**
- * Node a leads. Everybody named has settled, and every voter and every present node is a member.
+ * A cluster led by node a. Each field is a space-separated list of node ids. Every listed peer has
+ * had its status for `settleMs`.
  */
 interface Given {
   voters: string;
   here?: string;
   failed?: string;
   departed?: string;
-  /** The members, if they are not all the nodes above. */
+  /** The members. Defaults to node a plus all nodes in the fields above. */
   members?: string;
   dismissed?: string;
 }
@@ -68,73 +69,89 @@ const contextOf = (given: Given): Context => {
 const votersOf = (command: Command | undefined) =>
   command?.kind === 'voters.change' ? command.voters.map(({ node }) => node).join(' ') : command;
 
-describe('the next change', () => {
+describe('the next voter change', () => {
   test.each<[string, Given, string | undefined]>([
-    ['nothing, when all is well', { voters: 'a b c', here: 'b c' }, undefined],
-    ['no second voter: two survive no more than one', { voters: 'a', here: 'b' }, undefined],
-    ['a second voter on the way to three', { voters: 'a', here: 'b c' }, 'a b'],
-    ['a third voter', { voters: 'a b', here: 'b c' }, 'a b c'],
-    ['no fourth voter', { voters: 'a b c', here: 'b c d' }, undefined],
-    ['a fourth voter on the way to five', { voters: 'a b c', here: 'b c d e' }, 'a b c d'],
-    ['seven of nine', { voters: 'a b c d e f g', here: 'b c d e f g h i' }, undefined],
+    ['is none if all three voters are live', { voters: 'a b c', here: 'b c' }, undefined],
     [
-      'three, although one is dead: no district of one disk',
+      'does not add a second voter, because two voters tolerate no more failures than one',
+      { voters: 'a', here: 'b' },
+      undefined,
+    ],
+    ['adds a second voter if a third is available', { voters: 'a', here: 'b c' }, 'a b'],
+    ['adds a third voter', { voters: 'a b', here: 'b c' }, 'a b c'],
+    [
+      'does not add a fourth voter if no fifth is available',
+      { voters: 'a b c', here: 'b c d' },
+      undefined,
+    ],
+    [
+      'adds a fourth voter if a fifth is available',
+      { voters: 'a b c', here: 'b c d e' },
+      'a b c d',
+    ],
+    [
+      'keeps seven voters in a cluster of nine nodes',
+      { voters: 'a b c d e f g', here: 'b c d e f g h i' },
+      undefined,
+    ],
+    [
+      'keeps three voters if one is dead, so that the district never depends on a single disk',
       { voters: 'a b c', here: 'b', failed: 'c' },
       undefined,
     ],
     [
-      'a learner in the place of a dead voter: first one more (thesis 4.1)',
+      'adds a learner as the first step in replacing a dead voter (thesis 4.1)',
       { voters: 'a b c', here: 'b d', failed: 'c' },
       'a b c d',
     ],
     [
-      'a learner in the place of a dead voter: then one less (thesis 4.1)',
+      'removes a dead voter as the second step in replacing it (thesis 4.1)',
       { voters: 'a b c d', here: 'b d', failed: 'c' },
       'a b d',
     ],
     [
-      'three of five when two are dead',
+      'removes one voter if two of five are dead',
       { voters: 'a b c d e', here: 'b c', failed: 'd e' },
       'a b c e',
     ],
     [
-      'three of five when two are dead, one at a time',
+      'then removes the second dead voter, which leaves three',
       { voters: 'a b c e', here: 'b c', failed: 'e' },
       'a b c',
     ],
     [
-      'nobody out whom the living could not outvote',
+      'removes no voter if the live voters would not be a majority',
       { voters: 'a b c d e', here: 'b', failed: 'c d e' },
       undefined,
     ],
     [
-      'who has left out, even of three',
+      'removes a dismissed voter, even from a set of three',
       { voters: 'a b c', here: 'b', failed: 'c', members: 'a b', dismissed: 'c' },
       'a b',
     ],
     [
-      'who has left out, before who is only dead',
+      'removes a dismissed voter before a voter that has only failed',
       { voters: 'a b c d', here: 'd', failed: 'b c', members: 'a b d', dismissed: 'c' },
       'a b d',
     ],
     [
-      'three, although a founder died before it enrolled: it is dead, and has not left',
+      'keeps an initial voter that failed before it enrolled, because it has not left gracefully',
       { voters: 'a b c', here: 'b', failed: 'c', members: 'a b' },
       undefined,
     ],
     [
-      'a founder out that said goodbye before it enrolled',
+      'removes an initial voter that left gracefully before it enrolled',
       { voters: 'a b c', here: 'b', departed: 'c', members: 'a b' },
       'a b',
     ],
-    ['an odd number when nobody is dead', { voters: 'a b', here: 'b' }, 'a'],
+    ['restores an odd number of voters if none is dead', { voters: 'a b', here: 'b' }, 'a'],
     [
-      'all founders, as long as they are not enrolled',
+      'keeps all initial voters while none of them is enrolled',
       { voters: 'a b c', here: 'b c', members: '' },
       undefined,
     ],
     [
-      'all founders, as long as one is not enrolled',
+      'keeps all initial voters while one of them is not enrolled',
       { voters: 'a b c', here: 'b c', members: 'a b' },
       undefined,
     ],
@@ -142,25 +159,25 @@ describe('the next change', () => {
     expect(votersOf(nextChange(contextOf(given), NOW))).toEqual(voters);
   });
 
-  test('dismisses members that said goodbye first', () => {
+  test('first dismisses members that have left gracefully', () => {
     const context = contextOf({ voters: 'a b', here: 'b c', departed: 'd' });
     expect(nextChange(context, NOW)).toEqual({ kind: 'district.dismiss', node: 'd' });
   });
 
-  test('makes a learner a voter only when it has settled (thesis 4.2.1)', () => {
+  test('promotes a learner only after it has been live for settleMs (thesis 4.2.1)', () => {
     const context = contextOf({ voters: 'a', here: 'b c' });
     const peers = pairsOf([presence('here', { node: 'c', forMs: 10 })], context.peers);
     expect(nextChange({ ...context, peers }, NOW)).toBeUndefined();
     expect(votersOf(nextChange({ ...context, peers }, NOW + timing.settleMs))).toBe('a b');
   });
 
-  test('counts a voter that the leader has never met as gone since the election', () => {
+  test('treats a voter that the leader has never seen as absent since the election', () => {
     const context = contextOf({ voters: 'a b c d', here: 'b c' });
     expect(nextChange({ ...context, ledAt: NOW }, NOW)).toBeUndefined();
     expect(votersOf(nextChange(context, NOW))).toBe('a b c');
   });
 
-  test('gives a node that lost its store a new vote, and then retires the old store', () => {
+  test('adds the new store of a node that lost its disk, and then removes the old store', () => {
     const context = contextOf({ voters: 'a b c', here: 'b' });
     const state = { voters: [], members: [member('a'), member('b'), member('c', 'anew')] };
     const back = presence('here', { node: 'c', store: 'anew' });
@@ -172,7 +189,7 @@ describe('the next change', () => {
     expect(then).toEqual(changing([voter('a'), voter('b'), voter('c', 'anew')]));
   });
 
-  test('changes one voter at a time until nothing is left to change (thesis 4.1)', () => {
+  test('changes one voter at a time until it reaches the target set (thesis 4.1)', () => {
     let context = contextOf({ voters: 'a b c d e f g', here: 'h i j', failed: 'b c d' });
     const back = ['e', 'f', 'g'].map((node) => presence('here', { node }));
     const peers = pairsOf(back, context.peers);
@@ -221,13 +238,13 @@ describe('the electorate machine', () => {
     return play;
   };
 
-  test('proposes nothing while another node leads (section 6)', () => {
+  test('proposes nothing while another node is the leader (section 6)', () => {
     const play = started();
     take(play, elected('b', 1));
     expect(requests(play, 10_000)).toEqual([]);
   });
 
-  test('repeats a proposal as leader until it takes effect (section 6)', () => {
+  test('retries a proposal as leader until it takes effect (section 6)', () => {
     const play = started();
     take(play, elected('a', 1));
     expect(requests(play, timing.settleMs - 1)).toEqual([]);
@@ -236,13 +253,13 @@ describe('the electorate machine', () => {
     expect(asked.map(({ ticket }) => ticket)).toEqual([1, 2]);
   });
 
-  test('proposes nothing once it no longer leads (section 6)', () => {
+  test('proposes nothing after losing leadership (section 6)', () => {
     const play = started();
     takeAll(play, [elected('a', 1), lost(1)]);
     expect(requests(play, 10_000)).toEqual([]);
   });
 
-  test('dismisses a member that said goodbye, also under a former leader', () => {
+  test('dismisses a member that left gracefully, even if it left under a previous leader', () => {
     const play = started();
     takeAll(play, [elected('b', 1), left('c', 'goodbye'), elected('a', 2)]);
     expect(requests(play, timing.retryMs)).toMatchObject([
@@ -257,7 +274,7 @@ describe('the electorate machine', () => {
     expect(kinds).not.toContain('district.dismiss');
   });
 
-  test('keeps a context that is plain JSON', () => {
+  test('has a context that is plain JSON', () => {
     const play = started();
     for (const step of [elected('a', 1), 5000, left('c', 'failed'), lost(1)]) {
       take(play, step);

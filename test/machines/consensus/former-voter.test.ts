@@ -1,6 +1,6 @@
 /**
- * A node that the last change removed from the voters may still stand while that change may not be
- * committed.
+ * Tests that a node removed by the latest voter change can still campaign until that change is
+ * known to be committed.
  */
 import { expect, test } from 'vitest';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
@@ -19,16 +19,16 @@ import {
 } from './election-words.ts';
 
 const three = ['a', 'c', 'd'].map(voter);
-/** As b, which the last change removed. */
+/** Starts node b with a voter set that excludes it. `former` is the voter set before the change. */
 const without = (former: readonly Voter[]) => {
   const play = started();
   takeAll(play, [appended(OURS), { ...configured(three), former: [...former] }]);
   return play;
 };
-/** Until every voter has had a turn. */
+/** The time after which every voter has had its turn to campaign. */
 const LAST_MS = (three.length + 1) * timing.placeSpacingMs;
 
-test('it stands after all others, and does not count its own vote (thesis 4.2.2)', () => {
+test('a removed voter campaigns after all other voters, and does not count its own vote (thesis 4.2.2)', () => {
   const play = without([...three, voter('b')]);
   takeAll(play, [LAST_MS - 1]);
   expect(play.value).toEqual(LEADERLESS);
@@ -40,7 +40,7 @@ test('it stands after all others, and does not count its own vote (thesis 4.2.2)
   expect(play.value).toBe('leader');
 });
 
-test('it no longer stands once the change is committed, nor with another store', () => {
+test('a removed voter does not campaign once the change is committed, or if its store has changed', () => {
   for (const former of [[], [...three, { node: 'b', store: 'lost' }]]) {
     const play = without(former);
     takeAll(play, [10 * LAST_MS]);

@@ -1,6 +1,7 @@
 /**
- * A learner keeps the log and acknowledges nothing, because it is not counted. It acknowledges from
- * the entry on that makes it a voter. (Ongaro's thesis, sections 4.1 and 4.2.1.)
+ * Tests learners. A learner replicates the log but sends no acknowledgements, because it does not
+ * count towards a quorum. It starts to acknowledge with the entry that promotes it to voter
+ * (Ongaro's dissertation, sections 4.1 and 4.2.1).
  */
 import { describe, expect, test } from 'vitest';
 import { lan } from '../../../protocol/district/timing.ts';
@@ -30,7 +31,7 @@ const promoted = { term: 1, command: changing([...others, voter('b')]) };
 const timing = lan();
 
 describe('a learner', () => {
-  /** Node b of a cluster in which a, c and d vote and a leads. */
+  /** Starts node b in a cluster with the voters a, c and d and the leader a. */
   const learner = () => replica({ steps: [{ ...formed, voters: others }, elected('a', 1)] });
 
   test('appends and commits entries, but acknowledges none', () => {
@@ -41,14 +42,14 @@ describe('a learner', () => {
     expect(sent(said)).toEqual([]);
   });
 
-  test('requests missing entries on the leader’s heartbeat', () => {
+  test('requests missing entries when it receives the leader’s heartbeat', () => {
     const play = learner();
     expect(take(play, beat('a', 1, { leader: 'a', index: 2 }))).toMatchObject([nacked('a', 0)]);
     play.pass(timing.repairMs);
     expect(take(play, prepare('a', 1, [1, 1], [entry(1)]))).toMatchObject([nacked('a', 0)]);
   });
 
-  test('acknowledges the entry that makes it a voter, and with it all before (section 6)', () => {
+  test('acknowledges the entry that promotes it to voter, and all earlier entries (section 6)', () => {
     const play = learner();
     takeAll(play, [prepare('a', 1, [0, 0], [entry(1), promoted])]);
     expect(take(play, written(1))).toMatchObject([acked('a', 1, 2)]);
@@ -57,34 +58,34 @@ describe('a learner', () => {
     ]);
   });
 
-  test('acknowledges nothing for a store that it has lost', () => {
+  test('sends no acknowledgements if only its lost store is in the voter set', () => {
     const voters = [...others, voter('b', 'former')];
     const play = replica({ steps: [{ ...formed, voters }, elected('a', 1)] });
     expect(sent(takeAll(play, [prepare('a', 1, [0, 0], [entry(1)]), written(1)]))).toEqual([]);
   });
 });
 
-describe('the primary of a learner', () => {
+describe('the leader', () => {
   const primary = () => {
     const play = replica({ steps: [formed, elected('b', 1)] });
     takeAll(play, [written(1), ack('a', 1, 1), request(admitting('x')), written(2)]);
     return play;
   };
 
-  test('does not ask it for acknowledgements', () => {
+  test('does not request acknowledgements from a learner', () => {
     const play = primary();
     const holds = beat('x', 1, { leader: 'b', index: 2 });
     expect(sent(takeAll(play, [holds, holds]))).toEqual([]);
   });
 
-  test('sends it missing entries again', () => {
+  test('retransmits missing entries to a learner', () => {
     const play = primary();
     const lacks = beat('x', 1, { leader: 'b', index: 1 });
     expect(sent(takeAll(play, [lacks, lacks]))).toMatchObject([{ to: 'x' }]);
     expect(sent(take(play, nack('x', 1, 0)))).toMatchObject([{ to: 'x' }]);
   });
 
-  test('counts it from the entry that makes it a voter (section 6)', () => {
+  test('counts a learner’s acknowledgements from the entry that promotes it to voter (section 6)', () => {
     const play = primary();
     const four = [...['a', 'b', 'c'].map((node) => voter(node)), voter('x')];
     takeAll(play, [ack('a', 1, 2), request(changing(four)), written(3), ack('a', 1, 3)]);

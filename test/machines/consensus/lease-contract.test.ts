@@ -1,6 +1,6 @@
 /**
- * After a change of the contract, a new leader waits for the longest lease that any contract
- * allowed.
+ * Tests that, after a change of the cluster configuration (`contract`), a new leader waits for the
+ * longest lease that any configuration allowed.
  */
 import { describe, expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/consensus/lease.ts';
@@ -24,7 +24,7 @@ import {
   voters,
 } from './lease-words.ts';
 
-describe('a leader of a district whose contract was changed', () => {
+describe('after a change of the cluster configuration, a leader', () => {
   const longer = { ...timing, leaseMs: leaseMs + 200 };
   const drifting = { ...longer, clockDriftPpmMax: timing.clockDriftPpmMax - 1 };
   const BAR_LONG_MS = formerLeaseMs(longer);
@@ -46,13 +46,16 @@ describe('a leader of a district whose contract was changed', () => {
   const office: readonly LeaseStep[] = [advanced(3), elected('b', 3)];
 
   test.each<[string, readonly LeaseStep[]]>([
-    ['that it had heard of before', [learned(prepared), ...office, committed(7, 3)]],
     [
-      'that it hears of with the first entry of its own',
+      'if it applied the change before its election',
+      [learned(prepared), ...office, committed(7, 3)],
+    ],
+    [
+      'if it applies the change together with its own first entry',
       [...office, learned(prepared), committed(7, 3)],
     ],
     [
-      'that a snapshot tells of',
+      'if it restored the change from a snapshot',
       [
         { type: 'replica.restored', index: 6, term: 2, state: snapshot },
         ...office,
@@ -60,21 +63,21 @@ describe('a leader of a district whose contract was changed', () => {
       ],
     ],
     [
-      'though the drift was less there, by the worse of both',
+      'with the highest drift rate, even if the longest lease had a lower one',
       [...office, learned({ ...prepared, from: drifting }), committed(7, 3)],
     ],
     [
-      'whichever is in force by now',
+      'regardless of the active configuration',
       [...office, learned(prepared), committed(7, 3), changed(timing)],
     ],
-  ])('answers no read before the longest lease is over %s', (_, steps) => {
+  ])('rejects reads until the longest lease has expired, %s', (_, steps) => {
     const play = played([configured(), ...steps, Math.floor(BAR_LONG_MS)]);
-    expect(play.hear(ask())).toMatchObject([refused(/former leader/)]);
+    expect(play.hear(ask())).toMatchObject([refused(/previous leader/)]);
     play.pass(2);
     expect(play.hear(ask(2))).toMatchObject([{ type: 'clock.wake' }, renewed(3, 1)]);
   });
 
-  test('holds its own lease as long as the contract in force says', () => {
+  test('uses the lease duration of the active configuration for its own lease', () => {
     const steps = [configured(), ...OFFICE, changed(longer), ask(), grant('a', 3, 1)];
     const play = played([...steps, leaseMs + 199]);
     expect(play.hear(ask(2))).toMatchObject([read(7, 2)]);

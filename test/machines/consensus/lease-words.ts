@@ -1,4 +1,7 @@
-/** Fixtures for tests of the lease: what node b of the voters a, b and c receives and sends. */
+/**
+ * Fixtures for lease tests: the events that node b receives and emits in a cluster with the voters
+ * a, b and c.
+ */
 import { expect } from 'vitest';
 import { formerLeaseMs, leaseMachine } from '../../../machines/consensus/lease.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
@@ -58,19 +61,25 @@ export const renewed = (term: number, round: number) =>
   sends(ALL, { type: 'lease.renew', term, round });
 export const WAKES = { type: 'clock.wake', id: 'lease:round' };
 
-/** Node b of the voters a, b and c. */
+/**
+ * Starts the lease machine of node b and runs the given steps. By default, the voters are a, b and
+ * c.
+ */
 export const played = (steps: readonly LeaseStep[] = [configured()]) => {
   const play = new Play(leaseMachine, { id: 'b', store: 'sb', timing }, { nowMs: 5000 });
   takeAll(play, steps);
   return play;
 };
 
-/** b leads term 3 and has committed an entry of it; every former lease has ended. */
+/**
+ * Node b is the leader of term 3 and has committed an entry in it. All previous leases have
+ * expired.
+ */
 export const OFFICE: readonly LeaseStep[] = [
   advanced(3),
   elected('b', 3),
   committed(7, 3),
   Math.ceil(BAR_MS),
 ];
-/** b also holds a lease. */
+/** Node b is the leader of term 3 and holds a lease. */
 export const HELD: readonly LeaseStep[] = [...OFFICE, ask(), grant('a', 3, 1)];

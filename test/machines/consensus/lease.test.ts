@@ -1,7 +1,7 @@
 /**
- * When a leader may answer reads from its own state. (Ongaro's thesis, section 6.4: read-only
- * queries without a log entry; 6.4.1: with clocks; section 5.4.1 of the paper: what a new leader
- * holds.)
+ * Tests when a leader may serve reads from its local state. See Ongaro's dissertation ("thesis"),
+ * sections 6.4 (read-only queries without a log entry) and 6.4.1 (leases), and the Raft paper,
+ * section 5.4.1 (a new leader has all committed entries).
  */
 import { describe, expect, test } from 'vitest';
 import { leaseMachine } from '../../../machines/consensus/lease.ts';
@@ -34,28 +34,28 @@ import {
 
 const rows = (...table: Row<typeof leaseMachine>[]) => prove(() => played(), table);
 
-describe('a node that does not lead', () => {
+describe('a node that is not the leader', () => {
   rows(
     {
-      proves: 'says that no leader is known',
+      proves: 'rejects a read if no leader is known',
       when: ask(),
       says: [refused('no leader is known')],
       state: 'following',
     },
     {
-      proves: 'names the leader, which can be asked',
+      proves: 'rejects a read and identifies the leader, so that the client can retry there',
       given: [advanced(3), elected('a', 3)],
       when: ask(),
-      says: [refused('a leads')],
+      says: [refused('the leader is a')],
     },
     {
-      proves: 'names no leader of a term that is over',
+      proves: 'does not report the leader of an earlier term',
       given: [advanced(3), elected('a', 3), advanced(4)],
       when: ask(),
       says: [refused('no leader is known')],
     },
     {
-      proves: 'does not name a lost leader',
+      proves: 'does not report a leader that it has lost',
       given: [advanced(3), elected('a', 3), lost(3)],
       when: ask(),
       says: [refused('no leader is known')],
@@ -66,37 +66,38 @@ describe('a node that does not lead', () => {
 describe('a voter', () => {
   rows(
     {
-      proves: 'grants a round of the term it is in (thesis 6.4)',
+      proves: 'grants a renewal in its current term (thesis 6.4)',
       given: [advanced(3)],
       when: renew('a', 3, 9),
       says: [sends('a', { type: 'lease.grant', term: 3, round: 9, store: 'sb' })],
     },
     {
-      proves: 'grants nothing once it is in a later term: it may have voted there (thesis 6.4.1)',
+      proves:
+        'does not grant a renewal for an older term, because it may have voted since (thesis 6.4.1)',
       given: [advanced(3), advanced(4)],
       when: renew('a', 3),
       says: [],
     },
     {
-      proves: 'grants nothing of a term that it has not entered',
+      proves: 'does not grant a renewal for a term that it has not entered',
       given: [advanced(3)],
       when: renew('a', 4),
       says: [],
     },
     {
-      proves: 'grants nothing while it does not vote',
+      proves: 'does not grant a renewal after its removal from the voter set',
       given: [advanced(3), configured([voter('a'), voter('c')])],
       when: renew('a', 3),
       says: [],
     },
     {
-      proves: 'grants nothing for the store that it has lost: a voter is node and store',
+      proves: 'does not grant a renewal if only its lost store is in the voter set',
       given: [advanced(3), configured([voter('a'), voter('b', 'former')])],
       when: renew('a', 3),
       says: [],
     },
     {
-      proves: 'goes on granting while it leaves, because it votes until it is gone',
+      proves: 'still grants renewals while stopping, because it remains a voter until it has left',
       given: [advanced(3), elected('a', 3), stopping],
       when: renew('a', 3),
       says: [sends('a', { type: 'lease.grant', term: 3 })],
@@ -110,24 +111,25 @@ describe('a new leader', () => {
       proves: 'serves no read before an entry of its own term is committed (thesis 6.4, step 1)',
       given: [advanced(3), elected('b', 3), committed(7, 2), 2 * leaseMs],
       when: ask(),
-      says: [refused('nothing of this term is committed yet')],
+      says: [refused('no entry of the current term is committed yet')],
       state: { leading: 'quiet' },
     },
     {
-      proves: 'serves no read while a former lease may run, and asks for no round (thesis 6.4.1)',
+      proves:
+        'rejects reads and starts no renewal while a previous lease may be valid (thesis 6.4.1)',
       given: [advanced(3), elected('b', 3), committed(7, 3), Math.floor(BAR_MS)],
       when: ask(),
-      says: [refused('the lease of a former leader may not have run out')],
+      says: [refused('the lease of a previous leader may not have expired yet')],
       state: { leading: 'quiet' },
     },
     {
-      proves: 'waits again after each election',
+      proves: 'waits for previous leases to expire after every election',
       given: [...HELD, advanced(4), elected('b', 4), committed(8, 4)],
       when: ask(),
-      says: [refused(/former leader/)],
+      says: [refused(/previous leader/)],
     },
     {
-      proves: 'starts a round once every former lease must have ended',
+      proves: 'starts a renewal round once all previous leases must have expired',
       given: OFFICE,
       when: ask(),
       says: [WAKES, renewed(3, 1)],
@@ -135,81 +137,82 @@ describe('a new leader', () => {
     },
   );
 
-  test('waits longer than a lease, by what one clock may gain on another', () => {
+  test('waits for the lease duration plus the maximum relative clock drift', () => {
     const drift = timing.clockDriftPpmMax / 1e6;
-    // The former leader's clock is as slow as allowed, and ours as fast.
+    // Worst case: the previous leader's clock is as slow as allowed, and the new leader's is as
+    // fast as allowed.
     expect(BAR_MS / (1 + drift)).toBeGreaterThanOrEqual((leaseMs / (1 - drift)) * (1 - 1e-12));
     expect(BAR_MS).toBeLessThan(leaseMs * 1.01);
   });
 });
 
-describe('a round', () => {
+describe('a renewal round', () => {
   rows(
     {
       proves:
-        'is won by a majority that includes the leader, and answers the waiting reads (thesis 6.4, step 3)',
+        'succeeds with a majority that includes the leader, and serves the pending reads (thesis 6.4, step 3)',
       given: [...OFFICE, ask(1), ask(2)],
       when: grant('a', 3, 1),
       says: [read(7, 1), read(7, 2)],
       state: { leading: 'quiet' },
     },
     {
-      proves: 'answers with what is committed by then',
+      proves: 'serves reads with the commit index at the time of its completion',
       given: [...OFFICE, ask(), committed(8, 3)],
       when: grant('a', 3, 1),
       says: [read(8)],
     },
     {
-      proves: 'of a sole voter is won at once',
+      proves: 'succeeds immediately if the leader is the only voter',
       given: [configured([voter('b')]), ...OFFICE],
       when: ask(),
       says: [WAKES, renewed(3, 1), read(7)],
     },
     {
-      proves: 'is not won by one grant that comes twice',
+      proves: 'does not count a duplicate grant',
       given: [configured([...voters, voter('d'), voter('e')]), ...OFFICE, ask(), grant('a', 3, 1)],
       when: grant('a', 3, 1),
       says: [],
     },
     {
-      proves: 'is not won by grants of another round',
+      proves: 'does not count a grant for a different round',
       given: [...OFFICE, ask()],
       when: grant('a', 3, 2),
       says: [],
     },
     {
-      proves: 'is not won by grants of another term',
+      proves: 'does not count a grant from a different term',
       given: [...OFFICE, ask()],
       when: grant('a', 2, 1),
       says: [],
     },
     {
-      proves: 'is not won by another store: a voter is node and store',
+      proves: 'does not count a grant from a voter with a different store',
       given: [...OFFICE, ask()],
       when: grant('a', 3, 1, 'another'),
       says: [],
     },
     {
-      proves: 'is not won by a learner',
+      proves: 'does not count a grant from a learner',
       given: [...OFFICE, ask()],
       when: grant('x', 3, 1),
       says: [],
     },
     {
-      proves: 'does not count the leader where it does not vote (thesis 4.2.2)',
+      proves: 'does not count the leader if the leader is not a voter (thesis 4.2.2)',
       given: [configured([voter('a'), voter('c')]), ...OFFICE, ask()],
       when: grant('a', 3, 1),
       says: [],
     },
     {
-      proves: 'is counted by the voters in force at the end',
+      proves: 'requires a majority of the voter set that is active when the grant arrives',
       given: [...OFFICE, ask(), configured([...voters, voter('d')])],
       when: grant('a', 3, 1),
       says: [],
       state: { leading: 'renewing' },
     },
     {
-      proves: 'drops grants of nodes that no longer vote',
+      proves: 'discards grants from nodes that are no longer voters',
       given: [
         configured([...voters, voter('d')]),
         ...OFFICE,
@@ -222,28 +225,28 @@ describe('a round', () => {
       state: { leading: 'renewing' },
     },
     {
-      proves: 'is repeated with another number when it has no answer after retryMs',
+      proves: 'is retried with a new round number if there is no response within retryMs',
       given: [...OFFICE, ask()],
       when: retryMs,
       says: [WAKES, renewed(3, 2)],
       state: { leading: 'renewing' },
     },
     {
-      proves: 'is tried three times; then the waiting reads are asked to retry',
+      proves: 'is attempted three times, after which the pending reads fail with a transient error',
       given: [...OFFICE, ask(1), ask(2), 2 * retryMs],
       when: retryMs,
-      says: [refused(/no majority/, 1), refused(/no majority/, 2)],
+      says: [refused(/no response from a majority/, 1), refused(/no response from a majority/, 2)],
       state: { leading: 'quiet' },
     },
     {
-      proves: 'that was lost does not count for the next one',
+      proves: 'starts with a new round number and retry count after a failed round',
       given: [...OFFICE, ask(), 3 * retryMs],
       when: ask(),
       says: [WAKES, renewed(3, 4)],
     },
   );
 
-  test('that is won after its lease would have ended is worth nothing', () => {
+  test('does not succeed if the grant arrives after the lease would have expired', () => {
     const late = new Play(leaseMachine, { id: 'b', store: 'sb', timing }, { lateMs: () => 9_999 });
     takeAll(late, [configured(), ...OFFICE, ask()]);
     late.pass(leaseMs - 1);
@@ -253,7 +256,7 @@ describe('a round', () => {
     expect(late.value).toEqual({ leading: 'renewing' });
   });
 
-  test('serves a limited number of waiting reads', () => {
+  test('limits the number of pending reads', () => {
     const play = played([configured(), ...OFFICE]);
     for (let ticket = 1; ticket <= 64; ticket += 1) {
       expect(only(play.hear(ask(ticket)), 'lease.answered')).toEqual([]);
@@ -266,31 +269,31 @@ describe('a round', () => {
 describe('a lease', () => {
   rows(
     {
-      proves: 'answers at once, and nothing is sent (thesis 6.4.1)',
+      proves: 'serves a read immediately, without sending any message (thesis 6.4.1)',
       given: [...HELD, committed(9, 3), leaseMs - 1],
       when: ask(2),
       says: [read(9, 2)],
     },
     {
-      proves: 'counts from the sending of its round, not from when it was won',
+      proves: 'is measured from the start of its round, not from its completion',
       given: [...OFFICE, ask(), retryMs - 1, grant('a', 3, 1), leaseMs - (retryMs - 1)],
       when: ask(2),
       says: [WAKES, renewed(3, 2)],
     },
     {
-      proves: 'counts from the second sending, if the round was repeated',
+      proves: 'is measured from the retry if the round was retried',
       given: [...OFFICE, ask(), retryMs, grant('a', 3, 2), leaseMs - 1],
       when: ask(2),
       says: [read(7, 2)],
     },
     {
-      proves: 'that has run out is renewed by a round of another number',
+      proves: 'is renewed with a new round number after it expires',
       given: [...HELD, leaseMs],
       when: ask(2),
       says: [WAKES, renewed(3, 2)],
     },
     {
-      proves: 'is requested by reads alone: an idle leader sends nothing',
+      proves: 'is renewed only for reads, so an idle leader sends nothing',
       given: HELD,
       when: 60_000,
       says: [],
@@ -304,17 +307,17 @@ describe('a lease', () => {
       context: { untilMs: null },
     },
     {
-      proves: 'ends with the term',
+      proves: 'ends when the term changes',
       given: [...HELD, advanced(4)],
       when: ask(2),
       says: [refused('no leader is known', 2)],
       context: { untilMs: null },
     },
     {
-      proves: 'ends when another leads',
+      proves: 'ends when another node becomes leader',
       given: [...HELD, elected('c', 4)],
       when: ask(2),
-      says: [refused('c leads', 2)],
+      says: [refused('the leader is c', 2)],
     },
     {
       proves: 'ends when the leader is asked to stop, before it hands over (thesis 3.10)',
@@ -325,7 +328,7 @@ describe('a lease', () => {
       context: { untilMs: null },
     },
     {
-      proves: 'is not won again by a stopping node, even if it is elected',
+      proves: 'is not reacquired by a stopping node, even if the node is re-elected',
       given: [...HELD, stopping, advanced(4), elected('b', 4), committed(8, 4), 2 * leaseMs],
       when: ask(2),
       says: [refused('no leader is known', 2)],
@@ -333,30 +336,30 @@ describe('a lease', () => {
   );
 
   test.each([
-    ['loses its office', lost(3)],
-    ['is in another term', advanced(4)],
+    ['steps down', lost(3)],
+    ['enters a newer term', advanced(4)],
     ['stops', stopping],
-  ] as const)('that was requested by a leader that %s answers nobody', (_, step) => {
+  ] as const)('request fails all pending reads if the leader %s', (_, step) => {
     const play = played([configured(), ...OFFICE, ask(1), ask(2)]);
     expect(play.hear(step)).toMatchObject([
-      refused('this node leads no longer', 1),
-      refused('this node leads no longer', 2),
+      refused('this node is no longer the leader', 1),
+      refused('this node is no longer the leader', 2),
     ]);
     expect(typesOf(play.hear(grant('a', 3, 1)))).toEqual([]);
     expect(sent(play.pass(60_000))).toEqual([]);
   });
 
-  test('takes over the commit index of a snapshot', () => {
+  test('requires a committed entry of the current term after a snapshot is restored', () => {
     const state = { voters: [], members: [] };
     const play = played([configured(), advanced(3), elected('b', 3), 2 * leaseMs]);
     play.hear({ type: 'replica.restored', index: 9, term: 2, state });
-    expect(play.hear(ask())).toMatchObject([refused(/nothing of this term/)]);
+    expect(play.hear(ask())).toMatchObject([refused(/no entry of the current term/)]);
     play.hear(committed(10, 3));
     takeAll(play, [ask(2)]);
     expect(play.hear(grant('c', 3, 1))).toMatchObject([read(10, 2)]);
   });
 
-  test('has a context of plain data', () => {
+  test('machine has a context that is plain JSON', () => {
     for (const steps of [[], OFFICE, HELD, [...HELD, stopping]]) {
       expect(isPlain(played([configured(), ...steps]).snapshot.context)).toBe(true);
     }

@@ -1,6 +1,6 @@
 /**
- * Fixtures for tests of the replica: entries, commands, and the messages that a replica receives
- * and sends.
+ * Fixtures for replica tests: log entries, commands, and the messages that a replica receives and
+ * sends.
  */
 import { type ReplicaInput, replicaMachine } from '../../../machines/consensus/replica.ts';
 import type { StoredLog } from '../../../machines/consensus/replica-state.ts';
@@ -23,7 +23,7 @@ export const changing = (of: readonly Voter[]): Command => ({
   kind: 'voters.change',
   voters: [...of],
 });
-/** An entry of a term. The leader's name tells entries apart. */
+/** Creates a log entry for a term. Pass different leader ids to make entries distinguishable. */
 export const entry = (term: number, leader = 'a'): Entry => ({ term, command: opening(leader) });
 
 export const formed = { type: 'genesis.formed' as const, group: 'g', voters };
@@ -114,7 +114,10 @@ export type ReplicaStep = Step<typeof replicaMachine>;
 
 const nothing: StoredLog = { base: null, first: 1, entries: [] };
 
-/** Node b of the voters a, b and c. Its store contains `stored`. */
+/**
+ * Starts the replica of node b with `stored` as its persisted log. By default, the voters are a, b
+ * and c.
+ */
 export const replica = ({
   steps = [formed],
   stored = nothing,
@@ -127,6 +130,6 @@ export const replica = ({
   return play;
 };
 
-/** The terms of the entries in the log. */
+/** Returns the term of each entry in the replica's log. */
 export const termsOf = (play: ReturnType<typeof replica>): number[] =>
   play.snapshot.context.log.entries.map(({ term }) => term);

@@ -1,4 +1,4 @@
-/** The functions on the log. (Raft section 5.3.) */
+/** Tests the pure functions that operate on the log (Raft, section 5.3). */
 import { describe, expect, test } from 'vitest';
 import {
   dropThrough,
@@ -15,7 +15,7 @@ import {
 import { entry } from './log-words.ts';
 
 const empty: Log = { offset: 0, offsetTerm: 0, entries: [] };
-/** Entries 11, 12 and 13 of the terms 2, 2 and 3, after a snapshot at (1, 10). */
+/** Entries 11, 12 and 13 with terms 2, 2 and 3, following a snapshot at term 1, index 10. */
 const log: Log = { offset: 10, offsetTerm: 1, entries: [entry(2), entry(2), entry(3)] };
 
 describe('a log', () => {
@@ -23,7 +23,7 @@ describe('a log', () => {
     expect([lastIndexOf(empty), lastTermOf(empty), termAt(empty, 0)]).toEqual([0, 0, 0]);
   });
 
-  test('ends at its last entry, or at its snapshot', () => {
+  test('ends at its last entry, or at its snapshot if it has no entries', () => {
     expect([lastIndexOf(log), lastTermOf(log)]).toEqual([13, 3]);
     const bare = { ...log, entries: [] };
     expect([lastIndexOf(bare), lastTermOf(bare)]).toEqual([10, 1]);
@@ -35,7 +35,7 @@ describe('a log', () => {
     [11, 2],
     [13, 3],
     [14, undefined],
-  ])('knows the term at %i: %s', (index, term) => {
+  ])('looks up the term at index %i: %s', (index, term) => {
     expect(termAt(log, index)).toBe(term);
   });
 
@@ -45,24 +45,24 @@ describe('a log', () => {
     expect(entriesAfter(log, 13, 5)).toEqual([]);
   });
 
-  test('replaces everything after an index', () => {
+  test('replaces all entries after an index', () => {
     expect(replaceAfter(log, 11, [entry(4)]).entries).toEqual([entry(2), entry(4)]);
     expect(replaceAfter(log, 13, [entry(4)]).entries).toHaveLength(4);
   });
 
-  test('drops the entries that a snapshot covers, and remembers the term of its last one', () => {
+  test('drops the entries that a snapshot covers, and retains the term of the last dropped entry', () => {
     expect(dropThrough(log, 12)).toEqual({ offset: 12, offsetTerm: 2, entries: [entry(3)] });
     expect(dropThrough(log, 10)).toEqual(log);
   });
 
-  test('has keys that sort by index, before the end key', () => {
+  test('has storage keys that sort by index and precede the end key', () => {
     const keys = [1, 2, 10, 99, 100, 999_999_999_999].map(logKey);
     expect([...keys].sort()).toEqual(keys);
     expect(keys.every((key) => key < LOG_END)).toBe(true);
   });
 });
 
-test('the last change of voters is found after entries are appended, replaced or dropped', () => {
+test('the last voter change is found after entries are appended, replaced or dropped', () => {
   const change = (term: number) => ({
     term,
     command: { kind: 'voters.change' as const, voters: [{ node: `n${term}`, store: 's' }] },

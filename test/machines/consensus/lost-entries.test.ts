@@ -1,6 +1,6 @@
 /**
- * What two nodes report when the leader lacks committed entries, because stores were put back from an
- * old backup. Replication goes on as ever.
+ * Tests what the leader and a follower report when the leader lacks committed entries because
+ * stores were restored from an old backup. Replication continues normally.
  */
 import { describe, expect } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -26,7 +26,7 @@ const reports = (leader: string, index: number, follower: string) => ({
   peer: leader,
   code: 'entriesLost',
   reason: expect.stringContaining(
-    `it leads without entries up to ${index}, which ${follower} knows to be committed`,
+    `the leader lacks entries up to index ${index} that ${follower} has committed`,
   ) as string,
 });
 
@@ -43,41 +43,41 @@ describe('a follower with three committed entries', () => {
 
   rows(
     {
-      proves: 'reports a leader that has another entry in their place, and follows it',
+      proves: 'reports a leader that overwrites a committed entry, and still follows that leader',
       when: other,
       says: [appended, ...lost, stores],
       context: { log: { entries: [{ term: 1 }, { term: 2 }] } },
     },
     {
-      proves: 'acknowledges the other entry, because the leader may need it for its majority',
+      proves: 'acknowledges the replacement entry, because the leader may need it for a majority',
       given: [other],
       when: written(2),
       says: [acked('c', 2, 2)],
     },
     {
-      proves: 'reports a leader whose entry before the new ones is another one',
+      proves: 'reports a leader whose previous entry conflicts with a committed entry',
       when: prepare('c', 2, [2, 3], [entry(2, 'c')]),
       says: [...lost, sends('c', { type: 'replica.nack', index: 3 })],
     },
     {
-      proves: 'reports it once in a term',
+      proves: 'reports lost entries only once per term',
       given: [prepare('c', 2, [2, 2])],
       when: other,
       says: [appended, stores],
     },
     {
-      proves: 'reports nothing when the leader of an earlier term still sends entries',
+      proves: 'reports nothing when it receives entries from the leader of an earlier term',
       given: [elected('c', 3)],
       when: other,
       says: [],
     },
     {
-      proves: 'reports nothing when a new leader has them all',
+      proves: 'reports nothing if a new leader has all committed entries',
       when: prepare('c', 2, [0, 0], [...three, entry(2, 'c')]),
       says: [appended, stores],
     },
     {
-      proves: 'reports nothing when another entry replaces one that was not committed',
+      proves: 'reports nothing if an uncommitted entry is replaced',
       given: [prepare('a', 1, [1, 3], [entry(1)])],
       when: prepare('c', 2, [1, 3], [entry(2, 'c')]),
       says: [appended, stores],
@@ -90,17 +90,17 @@ describe('a leader', () => {
     () => replica({ steps: [formed, elected('b', 1)] }),
     [
       {
-        proves: 'reports that it lacks entries which a follower knows to be committed',
+        proves: 'reports that it lacks entries that a follower has committed',
         when: { ...nack('c', 1, 7), lost: 7 },
         says: [reports('b', 7, 'c')],
       },
       {
-        proves: 'shows the end of its log to a follower that has committed more',
+        proves: 'sends its last log position to a follower with a higher commit index',
         when: beat('c', 1, { leader: 'b', index: 5, commit: 5 }),
         says: [prepared('c', [1, 1], [])],
       },
       {
-        proves: 'shows nothing to a follower that has committed no more',
+        proves: 'sends nothing to a follower whose commit index is within the leader’s log',
         when: beat('c', 1, { leader: 'b', index: 1, commit: 1 }),
         says: [],
       },

@@ -1,6 +1,7 @@
 /**
- * What a primary appends, counts as committed, and sends again. (Raft, Ongaro and Ousterhout 2014,
- * sections 5.3, 5.4 and 6; "thesis" is Ongaro's.)
+ * Tests how the leader (state `primary`) appends, commits and retransmits log entries. Section
+ * numbers refer to Raft (Ongaro and Ousterhout 2014, mainly 5.3, 5.4 and 6); "thesis" refers to
+ * Ongaro's dissertation.
  */
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -33,19 +34,23 @@ import {
   written,
 } from './log-words.ts';
 
-/** b leads term 1. Its first entry is on its own disk and on a's, so it is committed. */
+/**
+ * Node b is the leader of term 1. Nodes a and b have persisted its first entry, so it is committed.
+ */
 const OPEN = [elected('b', 1), written(1), ack('a', 1, 1)];
-/** The new voters are named again, without their predecessors, because the change is committed. */
+/**
+ * Emitted when the voter change commits: reports the new voter set again, without the previous set.
+ */
 const AGREED = { type: 'replica.configured', index: 3 };
 const COMMIT_TOLD = sends(ALL, { type: 'replica.prepare', entries: [] });
 const appended = { type: 'replica.appended' };
 
 const rows = (...table: ReplicaRow[]) => prove<typeof replicaMachine>(() => replica(), table);
 
-describe('a primary', () => {
+describe('a leader', () => {
   rows(
     {
-      proves: 'opens its term with an entry of its own (section 8)',
+      proves: 'appends an entry at the start of its term (section 8)',
       when: elected('b', 1),
       says: [
         appended,
@@ -55,61 +60,63 @@ describe('a primary', () => {
       state: 'primary',
     },
     {
-      proves: 'commits nothing before a majority has it on disk (section 5.3)',
+      proves: 'commits nothing until a majority has persisted the entry (section 5.3)',
       given: [elected('b', 1)],
       when: written(1),
       says: [],
     },
     {
-      proves: 'does not count itself before its own write is done (thesis 10.2.1)',
+      proves: 'does not count itself until its own write completes (thesis 10.2.1)',
       given: [elected('b', 1)],
       when: ack('a', 1, 1),
       says: [],
     },
     {
-      proves: 'commits what a majority acknowledged, and announces it (section 5.3)',
+      proves:
+        'commits an entry that a majority has acknowledged, and sends the commit index (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 1),
       says: [appended, committed(1, 1), COMMIT_TOLD],
     },
     {
-      proves: 'commits without its own disk, when the others are a majority (thesis 10.2.1)',
+      proves:
+        'commits before its own write completes if the followers are a majority (thesis 10.2.1)',
       given: [elected('b', 1), ack('a', 1, 1)],
       when: ack('c', 1, 1),
       says: [appended, committed(1, 1), COMMIT_TOLD],
     },
     {
-      proves: 'counts no acknowledgement of another term (section 5.1)',
+      proves: 'ignores an acknowledgement from a different term (section 5.1)',
       given: [elected('b', 2), written(1)],
       when: ack('a', 1, 1),
       says: [],
     },
     {
-      proves: 'counts no acknowledgement of another store: a voter is node and store',
+      proves: 'ignores an acknowledgement from a voter with a different store',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 1, 'another'),
       says: [],
     },
     {
-      proves: 'counts no acknowledgement of a learner (section 5.3)',
+      proves: 'ignores an acknowledgement from a learner (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('x', 1, 1),
       says: [],
     },
     {
-      proves: 'counts no acknowledgement of an entry that it never sent (section 5.3)',
+      proves: 'ignores an acknowledgement of an entry that it never sent (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 9),
       says: [],
     },
     {
-      proves: 'answers its own requests with the index of the command (section 8)',
+      proves: 'responds to a local request with the log index of the command (section 8)',
       given: OPEN,
       when: request(admitting('b')),
       says: [appended, {}, prepared(ALL, [1, 1], [1]), { ...answered(), index: 2 }],
     },
     {
-      proves: 'answers the requests of others over the wire (section 8)',
+      proves: 'responds to a forwarded request over the network (section 8)',
       given: OPEN,
       when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
       says: [
@@ -120,19 +127,19 @@ describe('a primary', () => {
       ],
     },
     {
-      proves: 'refuses an invalid command, and explains why',
+      proves: 'rejects an invalid command and gives the reason',
       given: OPEN,
       when: request({ kind: 'district.dismiss', node: 'x' }),
       says: [{ ...answered('x is not a member'), transient: false }],
     },
     {
-      proves: 'lets nobody else open a term (section 8)',
+      proves: 'rejects a request to open a term (section 8)',
       given: OPEN,
       when: request(opening('a')),
-      says: [answered('only a new leader opens a term')],
+      says: [answered('only a new leader can open a term')],
     },
     {
-      proves: 'appends no late timescale or grant of a former leader',
+      proves: 'rejects a delayed timescale command from a previous leader',
       given: OPEN,
       when: heard('a', {
         type: 'replica.propose',
@@ -149,65 +156,64 @@ describe('a primary', () => {
       says: [
         sends('a', {
           type: 'replica.answer',
-          problems: ['the timescale of term 0 is not that of term 1'],
+          problems: ['the command uses the timescale of term 0, but the current term is 1'],
           transient: false,
         }),
         { type: 'replica.refused' },
       ],
     },
     {
-      proves: 'checks a command against the state after all uncommitted ones',
+      proves: 'validates a command against the state that includes all uncommitted commands',
       given: [...OPEN, request(admitting('x')), request({ kind: 'district.dismiss', node: 'x' })],
       when: request({ kind: 'district.dismiss', node: 'x' }),
       says: [answered('x is not a member')],
     },
     {
-      proves: 'repairs a gap with the entries that follow (section 5.3)',
+      proves: 'responds to a repair request with the missing entries (section 5.3)',
       given: [...OPEN, request(admitting('b'))],
       when: nack('c', 1, 0),
       says: [prepared('c', [0, 0], [1, 1])],
     },
     {
-      proves: 'sends missing entries again to a follower that makes no progress (section 5.3)',
+      proves: 'retransmits missing entries to a follower that makes no progress (section 5.3)',
       given: [...OPEN, beat('c', 1, { leader: 'b', index: 0 })],
       when: beat('c', 1, { leader: 'b', index: 0 }),
       says: [prepared('c', [0, 0], [1])],
     },
     {
-      proves: 'sends nothing again to a follower that makes progress',
+      proves: 'does not retransmit entries to a follower that makes progress',
       given: [...OPEN, request(admitting('b')), beat('c', 1, { leader: 'b', index: 0 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
       says: [],
     },
     {
-      proves:
-        'asks again for an acknowledgement that was lost, of a follower that holds all (section 5.3)',
+      proves: 'retransmits to an up-to-date follower whose acknowledgement was lost (section 5.3)',
       given: [elected('b', 1), written(1), beat('a', 1, { leader: 'b', index: 1 })],
       when: beat('a', 1, { leader: 'b', index: 1 }),
       says: [prepared('a', [0, 0], [1])],
     },
     {
-      proves: 'asks for no acknowledgement of what is committed (section 5.3)',
+      proves: 'does not request acknowledgements for committed entries (section 5.3)',
       given: [...OPEN, beat('c', 1, { leader: 'b', index: 1 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
       says: [],
     },
     {
-      proves: 'steps down when the election does (thesis 6.2)',
+      proves: 'steps down when the election machine reports the loss of leadership (thesis 6.2)',
       given: OPEN,
       when: lost(1),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'steps down for a newer term (section 5.1)',
+      proves: 'steps down in a newer term (section 5.1)',
       given: OPEN,
       when: advanced(2),
       state: 'backup',
       context: { term: 2, leader: null },
     },
     {
-      proves: 'ignores late news of a leader of an older term (section 5.1)',
+      proves: 'ignores a late election result from an older term (section 5.1)',
       given: [elected('b', 3)],
       when: elected('a', 2),
       says: [],
@@ -215,25 +221,26 @@ describe('a primary', () => {
       context: { term: 3 },
     },
     {
-      proves: 'that stepped down answers that it does not lead (thesis 6.2)',
+      proves: 'rejects forwarded requests with a transient error after stepping down (thesis 6.2)',
       given: [...OPEN, lost(1)],
       when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
       says: [sends('a', { type: 'replica.answer', transient: true })],
     },
   );
 
-  test('commits only entries of its own term by counting (section 5.4.2, figure 8)', () => {
+  test('commits only entries of its own term by counting replicas (section 5.4.2, figure 8)', () => {
     const play = replica();
     takeAll(play, [elected('a', 2), prepare('a', 2, [0, 0], [entry(2)]), written(1)]);
     take(play, elected('b', 4));
     expect(termsOf(play)).toEqual([2, 4]);
-    // The entry of term 2 is on two of three disks, and one of term 3 may still replace it.
+    // Two of three nodes have persisted the entry of term 2, but an entry of term 3 could still
+    // overwrite it.
     expect(takeAll(play, [written(2), ack('a', 4, 1)])).toEqual([]);
     const said = take(play, ack('a', 4, 2));
     expect(only(said, 'replica.committed')).toMatchObject([committed(1, 2), committed(2, 4)]);
   });
 
-  test('gathers entries that arrive during two writes into the next write (thesis 10.2.2)', () => {
+  test('batches entries that arrive while two writes are in progress (thesis 10.2.2)', () => {
     const play = replica({ steps: [formed, elected('b', 1)] });
     take(play, request(admitting('b')));
     expect(sent(takeAll(play, [request(admitting('x')), request(admitting('y'))]))).toEqual([]);
@@ -242,7 +249,7 @@ describe('a primary', () => {
     expect(sent(said)).toMatchObject([{ to: ALL, message: { prevIndex: 2 } }]);
   });
 
-  test('that steps down writes all waiting entries: a log on disk has no gap (thesis 3.8)', () => {
+  test('writes all queued entries when it steps down, so that the stored log has no gap (thesis 3.8)', () => {
     const play = replica({ steps: [formed, elected('b', 1)] });
     takeAll(play, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
     const said = take(play, lost(1));
@@ -253,9 +260,9 @@ describe('a primary', () => {
     expect(play.snapshot.context.durable).toBe(4);
   });
 
-  test('sends long commands in several messages, each of which fits into a frame', () => {
+  test('splits large commands across several messages that each fit into a frame', () => {
     const play = replica({ steps: [formed, elected('b', 1)] });
-    // Two writes are under way then, so the other entries wait.
+    // The first command starts the second concurrent write, so the other 40 are queued.
     for (let k = 0; k < 41; k += 1) {
       const links = Array.from({ length: 40 }, () => ({
         from: 'x'.repeat(200),
@@ -279,14 +286,16 @@ describe('a primary', () => {
     expect(repaired).toMatchObject([{ message: { prevIndex: 2 } }]);
   });
 
-  /** The entries in b's store: so many of term 1, none of them committed. */
+  /**
+   * Starts node b as the leader of term 2, with `count` uncommitted entries of term 1 in its store.
+   */
   const holding = (count: number) =>
     replica({
       stored: { base: null, first: 1, entries: Array.from({ length: count }, () => entry(1)) },
       steps: [formed, elected('b', 2), written(1)],
     });
 
-  test('sends the snapshot to a backup that is behind its log, and keeps it until the backup has it (section 7)', () => {
+  test('sends a snapshot to a follower that needs compacted entries, and retains it during the transfer (section 7)', () => {
     const play = holding(300);
     const said = take(play, ack('a', 2, 301));
     expect(only(said, 'storage.write')).toMatchObject([{ puts: [{ key: 'base' }] }]);
@@ -301,7 +310,7 @@ describe('a primary', () => {
     ]);
   });
 
-  test('refuses commands for the time being while too many are uncommitted', () => {
+  test('rejects commands with a transient error while too many are uncommitted', () => {
     const said = take(holding(1023), request(admitting('x')));
     expect(said).toMatchObject([
       { type: 'replica.answered', problems: [expect.stringMatching('too many')], transient: true },
@@ -312,24 +321,24 @@ describe('a primary', () => {
   });
 });
 
-describe('a change of voters', () => {
+describe('a voter change', () => {
   const more = [...voters, voter('d')];
   const ADMITTED = [...OPEN, request(admitting('d')), written(2), ack('a', 1, 2)];
   rows(
     {
-      proves: 'is not made before an entry of the leader’s own term is committed (raft-dev, 2015)',
+      proves: 'is rejected until an entry of the leader’s own term is committed (raft-dev, 2015)',
       given: [elected('b', 1), request(admitting('d'))],
       when: request(changing(more)),
-      says: [{ ...answered('nothing of this term is committed yet'), transient: true }],
+      says: [{ ...answered('no entry of the current term is committed yet'), transient: true }],
     },
     {
-      proves: 'counts from the moment it is in the log (section 6)',
+      proves: 'takes effect as soon as it is appended (section 6)',
       given: ADMITTED,
       when: request(changing(more)),
       says: [{ type: 'replica.configured', voters: more, index: 3 }, appended, {}, {}, {}],
     },
     {
-      proves: 'needs a majority of the new voters: two of four are none (section 6)',
+      proves: 'is not committed by two of the four new voters (section 6)',
       given: [...ADMITTED, request(changing(more)), written(3)],
       when: ack('a', 1, 3),
       says: [],
@@ -341,19 +350,19 @@ describe('a change of voters', () => {
       says: [AGREED, appended, committed(3, 1), COMMIT_TOLD],
     },
     {
-      proves: 'waits for the previous change (thesis 4.1)',
+      proves: 'is rejected until the previous change is committed (thesis 4.1)',
       given: [...ADMITTED, request(changing(more))],
       when: request(changing([...more, voter('e')])),
-      says: [{ ...answered('another change of voters is under way'), transient: true }],
+      says: [{ ...answered('another voter change is in progress'), transient: true }],
     },
     {
-      proves: 'adds or removes one voter (thesis 4.1)',
+      proves: 'must add or remove exactly one voter (thesis 4.1)',
       given: ADMITTED,
       when: request(changing([voter('b')])),
-      says: [answered('voters must change by exactly one')],
+      says: [answered('exactly one voter must be added or removed')],
     },
     {
-      proves: 'counts a node that lost its store as two voters until the old one is retired',
+      proves: 'counts a node that lost its store as two voters until the old store is removed',
       given: [
         ...OPEN,
         request(admitting('c', 'anew')),
@@ -369,7 +378,7 @@ describe('a change of voters', () => {
   );
 });
 
-test('the context of a primary is plain JSON', () => {
+test('the context of a leader is plain JSON', () => {
   const play = replica();
   for (const step of [...OPEN, request(admitting('b')), nack('c', 1, 0), lost(1)]) {
     take(play, step);

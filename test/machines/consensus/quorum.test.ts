@@ -1,6 +1,6 @@
 /**
- * Who gets a vote, in which term, after which poll, and in which order candidates stand. (Raft,
- * Ongaro and Ousterhout 2014; "thesis" is Ongaro's.)
+ * Tests votes, terms, pre-votes and the order in which candidates campaign. Section numbers refer
+ * to Raft (Ongaro and Ousterhout 2014); "thesis" refers to Ongaro's dissertation.
  */
 import { describe, expect, test } from 'vitest';
 import { placeInLine } from '../../../machines/consensus/quorum.ts';
@@ -35,67 +35,68 @@ import {
 describe('a vote', () => {
   rows(
     {
-      proves: 'is written before any answer is sent (section 5.2)',
+      proves: 'is persisted before any response is sent (section 5.2)',
       when: claim('a', 3),
       says: [says.advanced(3), says.write(1, 3, 'a')],
       state: VOTING,
     },
     {
-      proves: 'is cast only after the write that carries its ticket (thesis 3.8)',
+      proves: 'is sent only after the write with the matching ticket completes (thesis 3.8)',
       given: [claim('a', 3)],
       when: written(1),
       says: [says.vote('a', 3, true)],
       state: LEADERLESS,
     },
     {
-      proves: 'is not cast for a write of another ticket (thesis 3.8)',
+      proves: 'is not sent when a write with a different ticket completes (thesis 3.8)',
       given: [claim('a', 3), claim('c', 4)],
       when: written(1),
       says: [],
       state: VOTING,
     },
     {
-      proves: 'is not cast for the write of another machine (thesis 3.8)',
+      proves: 'is not sent when another machine’s write completes (thesis 3.8)',
       given: [claim('a', 3)],
       when: { type: 'storage.written', owner: 'replica', ticket: 1 },
       says: [],
       state: VOTING,
     },
     {
-      proves: 'is given once a term (section 5.2)',
+      proves: 'is granted only once per term (section 5.2)',
       given: [claim('a', 3), written(1)],
       when: claim('c', 3),
       says: [says.vote('c', 3, false)],
     },
     {
-      proves: 'is refused to a second candidate while the first one is being written (section 5.2)',
+      proves:
+        'is denied to a second candidate while the first vote is being persisted (section 5.2)',
       given: [claim('a', 3)],
       when: claim('c', 3, [2, 9]),
       says: [says.vote('c', 3, false)],
       state: VOTING,
     },
     {
-      proves: 'is not granted early to a claim repeated while it is being written (thesis 3.8)',
+      proves: 'is not sent early if the request is repeated during the write (thesis 3.8)',
       given: [claim('a', 3)],
       when: claim('a', 3),
       says: [],
       state: VOTING,
     },
     {
-      proves:
-        'is not granted early either when a leader came and went during the write (thesis 3.8)',
+      proves: 'is not sent early if a leader is found and lost during the write (thesis 3.8)',
       given: [claim('a', 3), beat('c', 3, 'c'), suspected('c')],
       when: claim('a', 3),
       says: [says.vote('a', 3, false)],
     },
     {
-      proves: 'is cast again for a claim repeated after its write (section 5.5)',
+      proves: 'is sent again if the request is repeated after the write (section 5.5)',
       given: [claim('a', 3), written(1)],
       when: claim('a', 3),
       says: [says.vote('a', 3, true)],
     },
     {
-      proves: 'goes to a newer term even while one is being written (section 5.1)',
+      proves:
+        'is granted in a newer term even while an earlier vote is being persisted (section 5.1)',
       given: [claim('a', 3)],
       when: claim('c', 4),
       says: [says.advanced(4), says.write(2, 4, 'c')],
@@ -103,7 +104,7 @@ describe('a vote', () => {
     },
     {
       proves:
-        'is re-checked against the log when its write is done, and not cast when behind (section 5.4.1)',
+        'is not sent if the voter’s log overtakes the candidate’s during the write (section 5.4.1)',
       given: [claim('a', 3), appended([2, 6])],
       when: written(1),
       says: [],
@@ -111,31 +112,31 @@ describe('a vote', () => {
     },
     {
       proves:
-        'that was not cast after its re-check is not granted to a repeated claim (section 5.4.1)',
+        'that was withheld after the write is also denied if the request is repeated (section 5.4.1)',
       given: [claim('a', 3), appended([2, 6]), written(1)],
       when: claim('a', 3),
       says: [says.vote('a', 3, false)],
     },
     {
-      proves: 'of an older term is never given',
+      proves: 'is never granted for an older term',
       when: claim('a', 1, [9, 9]),
       says: [says.vote('a', 2, false)],
     },
   );
 
-  test('survives a restart: given to a, it is refused to c and repeated to a (section 5.2)', () => {
+  test('survives a restart: it is repeated to the same candidate and denied to others (section 5.2)', () => {
     const play = leaderless({ stored: { term: 3, votedFor: 'a' } });
     expect(take(play, claim('c', 3))).toMatchObject([says.vote('c', 3, false)]);
     expect(take(play, claim('a', 3))).toMatchObject([says.vote('a', 3, true)]);
   });
 
   test.each<[string, End, boolean]>([
-    ['a later last term, although it is shorter', [3, 1], true],
-    ['the same end', [2, 5], true],
-    ['the same last term and more entries', [2, 6], true],
-    ['the same last term and fewer entries', [2, 4], false],
-    ['an older last term, although it is longer', [1, 99], false],
-  ])('depends on the log, last terms first (section 5.4.1): %s', (_, at, isGranted) => {
+    ['a shorter log with a higher last term gets the vote', [3, 1], true],
+    ['a log with the same last term and index gets the vote', [2, 5], true],
+    ['a longer log with the same last term gets the vote', [2, 6], true],
+    ['a shorter log with the same last term does not get the vote', [2, 4], false],
+    ['a longer log with a lower last term does not get the vote', [1, 99], false],
+  ])('compares logs by last term and then by length (section 5.4.1): %s', (_, at, isGranted) => {
     const play = leaderless();
     take(play, claim('a', 9, at));
     expect(play.value).toEqual(isGranted ? VOTING : LEADERLESS);
@@ -144,13 +145,13 @@ describe('a vote', () => {
 });
 
 describe('a term', () => {
-  test('from the store is announced at the start, before anything is acknowledged in it (thesis 3.8)', () => {
+  test('loaded from the store is emitted at startup, before any acknowledgement (thesis 3.8)', () => {
     const play = started({ stored: { term: 5, votedFor: 'a' } });
     expect(play.told.map(({ event }) => event)).toEqual([says.advanced(5)]);
     expect(started({ stored: { term: 0, votedFor: null } }).told).toEqual([]);
   });
 
-  test('is never older than the last entry of the log, which may be newer than the last vote (section 5.1)', () => {
+  test('is never lower than the term of the last log entry, which may exceed that of the last vote (section 5.1)', () => {
     const play = started();
     expect(take(play, appended([5, 9]))).toEqual([says.advanced(5)]);
     take(play, configured());
@@ -159,29 +160,28 @@ describe('a term', () => {
     ]);
   });
 
-  test('of the last vote keeps that vote when the log ends in the same term (thesis 3.8)', () => {
+  test('retains its vote if the last log entry has the same term (thesis 3.8)', () => {
     const play = leaderless({ stored: { term: 2, votedFor: 'a' } });
     expect(take(play, claim('c', 2))).toMatchObject([says.vote('c', 2, false)]);
   });
 
   rows(
     {
-      proves: 'is not changed by a poll (thesis 9.6)',
+      proves: 'is not changed by a pre-vote request (thesis 9.6)',
       when: poll('a', 9),
       says: [says.lean('a', 9, true)],
       state: LEADERLESS,
       context: { term: 2, votedFor: null },
     },
     {
-      proves:
-        'is not entered on a granted poll, which names a term that only may come (thesis 9.6)',
+      proves: 'is not adopted from a granted pre-vote, whose term is only proposed (thesis 9.6)',
       when: lean('a', 9),
       says: [],
       state: LEADERLESS,
       context: { term: 2 },
     },
     {
-      proves: 'is entered on a refused poll (section 5.1)',
+      proves: 'is adopted from a rejected pre-vote (section 5.1)',
       given: [timing.placeSpacingMs],
       when: refusal('a', 7),
       says: [says.advanced(7)],
@@ -189,14 +189,14 @@ describe('a term', () => {
       context: { term: 7 },
     },
     {
-      proves: 'is entered on a denied vote, and the candidate gives up (section 5.1)',
+      proves: 'is adopted from a denied vote, which ends the campaign (section 5.1)',
       given: ASKING,
       when: denial('a', 7),
       says: [says.advanced(7)],
       state: LEADERLESS,
     },
     {
-      proves: 'is entered on a claim that gets no vote (section 5.1)',
+      proves: 'is adopted from a vote request even if the vote is denied (section 5.1)',
       when: claim('a', 7, [1, 1]),
       says: [says.advanced(7), says.vote('a', 7, false)],
       context: { term: 7, votedFor: null },
@@ -204,27 +204,27 @@ describe('a term', () => {
   );
 });
 
-describe('a poll', () => {
+describe('a pre-vote', () => {
   rows(
     {
-      proves: 'is refused to a log that is behind (thesis 9.6)',
+      proves: 'is rejected if the requester’s log is behind (thesis 9.6)',
       when: poll('a', 3, [2, 4]),
       says: [says.lean('a', 2, false)],
     },
     {
-      proves: 'is refused for a term that has already begun (thesis 9.6)',
+      proves: 'is rejected for a term that has already begun (thesis 9.6)',
       when: poll('a', 2),
       says: [says.lean('a', 2, false)],
     },
     {
-      proves: 'is refused while there is a leader (thesis 9.6)',
+      proves: 'is rejected while the voter has a leader (thesis 9.6)',
       given: [beat('a', 2, 'a')],
       when: poll('c', 3),
       says: [says.lean('c', 2, false)],
       state: FOLLOWING,
     },
     {
-      proves: 'that was refused is granted when the refuser loses its leader (thesis 9.6)',
+      proves: 'that was rejected is granted when the voter loses its leader (thesis 9.6)',
       given: [beat('a', 2, 'a'), poll('c', 3)],
       when: suspected('a'),
       says: [says.lost(2), says.lean('c', 3, true)],
@@ -232,27 +232,27 @@ describe('a poll', () => {
     },
     {
       proves:
-        'that was refused is not granted later to a log that is behind by then (section 5.4.1)',
+        'that was rejected is not granted later if the requester’s log is then behind (section 5.4.1)',
       given: [beat('a', 2, 'a'), poll('c', 3), appended([2, 6])],
       when: suspected('a'),
       says: [says.lost(2)],
     },
     {
-      proves: 'that was refused under a former leader is forgotten under the next',
+      proves: 'that was rejected is discarded when a new leader is elected',
       given: [beat('a', 2, 'a'), poll('c', 3), beat('c', 3, 'c')],
       when: suspected('c'),
       says: [says.lost(3)],
     },
     {
       proves:
-        'that wins a majority makes its node a candidate, who first writes its own vote (thesis 9.6)',
+        'that wins a majority makes the node a candidate, which first persists its own vote (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: lean('c', 3),
       says: [says.advanced(3), says.write(1, 3, 'b')],
       state: { candidate: 'writing' },
     },
     {
-      proves: 'does not count a voter that returned with another store (thesis 9.6)',
+      proves: 'does not count a voter that restarted with a different store (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: lean('c', 3, OURS, 'another'),
       says: [],
@@ -265,14 +265,14 @@ describe('a poll', () => {
       state: 'prospective',
     },
     {
-      proves: 'does not count the answer to a poll of another term (thesis 9.6)',
+      proves: 'does not count a response for a different term (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: lean('c', 4),
       state: 'prospective',
       context: { term: 2 },
     },
     {
-      proves: 'that a voter with a longer log refuses ends at once (section 5.4.1)',
+      proves: 'ends immediately when a voter with a longer log rejects it (section 5.4.1)',
       given: [timing.placeSpacingMs],
       when: refusal('c', 2, [2, 6]),
       says: [],
@@ -280,13 +280,14 @@ describe('a poll', () => {
       context: { attempt: 1 },
     },
     {
-      proves: 'that a leader’s follower refuses leaves time for the others',
+      proves: 'continues when a voter rejects it only because that voter still has a leader',
       given: [timing.placeSpacingMs],
       when: refusal('c', 2),
       state: 'prospective',
     },
     {
-      proves: 'that nobody answers ends after a round, and changes no term (thesis 9.6)',
+      proves:
+        'without responses times out after one round, and does not change the term (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: timing.placeSpacingMs,
       state: LEADERLESS,
@@ -295,7 +296,7 @@ describe('a poll', () => {
   );
 });
 
-describe('a candidate’s turn', () => {
+describe('a node’s turn to campaign', () => {
   const line = { voters, lost: null };
   const self = (id: string) => ({ id, store: voter(id).store });
   test.each([
@@ -303,16 +304,16 @@ describe('a candidate’s turn', () => {
     [1, [2, 0, 1]],
     [2, [1, 2, 0]],
     [3, [0, 1, 2]],
-  ])('rotates with the attempt: at attempt %i the places are %j', (attempt, places) => {
+  ])('rotates with each attempt: the ranks at attempt %i are %j', (attempt, places) => {
     const of = (id: string) => placeInLine({ ...line, ...self(id), attempt });
     expect(['a', 'b', 'c'].map(of)).toEqual(places);
   });
 
-  test('is not given to the leader that was lost (instead of section 5.2’s chance)', () => {
+  test('skips the lost leader (replaces the random timeouts of section 5.2)', () => {
     expect(placeInLine({ voters, ...self('b'), attempt: 0, lost: 'a' })).toBe(0);
   });
 
-  test('comes once for a node whose lost store still votes', () => {
+  test('is assigned only once to a node whose lost store is still a voter', () => {
     const both = [...voters, { node: 'a', store: 'lost' }];
     const places = ['a', 'b', 'c'].map((id) =>
       placeInLine({ voters: both, ...self(id), attempt: 0, lost: null }),
@@ -320,21 +321,21 @@ describe('a candidate’s turn', () => {
     expect(places).toEqual([0, 1, 2]);
   });
 
-  test('comes last for a node that does not vote', () => {
+  test('is last for a node that is not a voter', () => {
     expect(placeInLine({ ...line, ...self('x'), attempt: 0 })).toBe(4);
   });
 
-  test('comes last for a node that lost the store that votes, whatever its name', () => {
+  test('is last for a node that has lost its voting store, regardless of its id', () => {
     expect(placeInLine({ ...line, id: 'a', store: 'new', attempt: 0 })).toBe(4);
   });
 
-  test('comes even if the first in line can send but not receive (instead of section 5.2’s chance)', () => {
+  test('is reached even if the first-ranked node can send but not receive (replaces the random timeouts of section 5.2)', () => {
     const play = leaderless();
     for (let ms = 0; ms < 140; ms += 20) takeAll(play, [poll('a', 3), 20]);
     expect(take(play, 10)).toMatchObject([sends(ALL, { type: 'election.poll', term: 3 })]);
   });
 
-  test('always comes again, without a busy loop', () => {
+  test('recurs indefinitely, without a busy loop', () => {
     const play = leaderless();
     const polls = play.pass(60_000).length;
     expect(polls).toBeGreaterThan(30);
@@ -344,12 +345,9 @@ describe('a candidate’s turn', () => {
   test.each([
     ['x', 'sx'],
     ['a', 'new'],
-  ])(
-    'is not taken by a node that does not vote, %s with store %s: it waits again and never stands',
-    (id, store) => {
-      const play = leaderless({ id, store });
-      expect(play.pass(10_000)).toEqual([]);
-      expect(play.value).toEqual(LEADERLESS);
-    },
-  );
+  ])('is skipped by the non-voter %s with store %s, which never campaigns', (id, store) => {
+    const play = leaderless({ id, store });
+    expect(play.pass(10_000)).toEqual([]);
+    expect(play.value).toEqual(LEADERLESS);
+  });
 });

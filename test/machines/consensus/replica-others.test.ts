@@ -1,7 +1,7 @@
 /**
- * What a replica must ignore: other terms, nodes that do not lead, and writes of other machines;
- * and what it does for other nodes in each role. (Raft, Ongaro and Ousterhout 2014, sections 5 and
- * 7; thesis 3.8, 3.10.)
+ * Tests, for each role, that a replica ignores other terms, nodes other than the leader and other
+ * machines' writes, and that it forwards requests correctly (Raft, Ongaro and Ousterhout 2014,
+ * sections 5 and 7; Ongaro's dissertation, sections 3.8 and 3.10).
  */
 import { describe } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -37,7 +37,7 @@ const contract = (rest: Partial<typeof timing>) => ({
   former: [],
   changes: [],
 });
-/** A write of another machine, which counts its own tickets. */
+/** The completion of another machine's write. Each machine numbers its tickets independently. */
 const othersWritten = { type: 'storage.written' as const, owner: 'election', ticket: 9 };
 const stopping = { type: 'node.stopping' as const };
 const text = JSON.stringify({ voters, members: [] });
@@ -60,56 +60,56 @@ const answer = (ticket: number) =>
   });
 const proposes = (ticket: number) => sends('a', { type: 'replica.propose', ticket });
 
-/** a leads term 1, and its two entries are in b's log. */
+/** Node a is the leader of term 1, and node b has appended its two entries. */
 const FOLLOWING = [elected('a', 1), prepare('a', 1, [0, 0], [entry(1), entry(1)])];
-/** b leads term 3, and has sent its first entry to all. */
+/** Node b is the leader of term 3 and has multicast its first entry. */
 const LEADING = [elected('b', 3)];
 
 const rows = (steps: readonly ReplicaRow['when'][], ...table: ReplicaRow[]) =>
   prove<typeof replicaMachine>(() => replica({ steps }), table);
 
-describe('a backup', () => {
+describe('a follower', () => {
   rows(
     [formed, ...FOLLOWING],
     {
-      proves: 'acknowledges nothing because something else was written (thesis 3.8)',
+      proves: 'sends no acknowledgement when another machine’s write completes (thesis 3.8)',
       when: othersWritten,
       says: [],
     },
     {
-      proves: 'accepts no snapshot from a node that does not lead',
+      proves: 'ignores a snapshot from a node other than the leader',
       when: whole('c', 1),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'accepts no snapshot of a former term',
+      proves: 'ignores a snapshot from an earlier term',
       given: [elected('a', 2)],
       when: whole('a', 1),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'accepts no snapshot of entries that it has committed',
+      proves: 'ignores a snapshot that covers only committed entries',
       given: [written(1), prepare('a', 1, [1, 2], [], 2)],
       when: whole('a', 1, 2),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'forwards each request to the leader under its own ticket',
+      proves: 'forwards each request to the leader with a separate ticket',
       given: [request(admitting('x'), 5)],
       when: request(admitting('y'), 6),
       says: [proposes(3)],
     },
     {
-      proves: 'forwards an answer to the machine that asked',
+      proves: 'forwards a response to the machine that made the request',
       given: [request(admitting('x'), 5), request(admitting('y'), 6)],
       when: answer(3),
       says: [{ ...answered(), ticket: 6, index: 7 }],
     },
     {
-      proves: 'forwards an answer once',
+      proves: 'forwards a response only once',
       given: [request(admitting('x'), 5), answer(2)],
       when: answer(2),
       says: [],
@@ -121,13 +121,13 @@ describe('a node that is catching up', () => {
   rows(
     [joined, elected('a', 1)],
     {
-      proves: 'accepts no snapshot from a node that does not lead',
+      proves: 'ignores a snapshot from a node other than the leader',
       when: whole('c', 1),
       says: [],
       state: 'catchingUp',
     },
     {
-      proves: 'accepts no snapshot of a former term',
+      proves: 'ignores a snapshot from an earlier term',
       given: [elected('a', 2)],
       when: whole('a', 1),
       says: [],
@@ -139,7 +139,7 @@ describe('a node that is catching up', () => {
       says: [proposes(1)],
     },
     {
-      proves: 'asks again after the delay of the contract in force',
+      proves: 'uses the retry delay of the active cluster configuration',
       given: [contract({ retryMs: retryMs * 3 }), retryMs],
       when: retryMs * 2 - 1,
       says: [],
@@ -147,65 +147,65 @@ describe('a node that is catching up', () => {
   );
 });
 
-describe('a primary', () => {
+describe('a leader', () => {
   rows(
     [formed, ...LEADING],
     {
-      proves: 'counts its own disk only when its own entry is on it (thesis 3.8)',
+      proves: 'does not count another machine’s write as its own acknowledgement (thesis 3.8)',
       given: [othersWritten],
       when: ack('a', 3, 1),
       says: [],
     },
     {
-      proves: 'and then does',
+      proves: 'counts itself once its own entry is persisted',
       given: [written(1)],
       when: ack('a', 3, 1),
       says: [{ type: 'replica.appended' }, committed(1, 3), {}],
     },
     {
-      proves: 'sends no entries to nodes of another term',
+      proves: 'sends no entries to a node in a different term',
       when: nack('a', 1, 0),
       says: [],
     },
   );
 });
 
-describe('a primary that stops', () => {
+describe('a stopping leader', () => {
   rows(
     [formed, ...LEADING, written(1), request(admitting('x')), stopping],
     {
-      proves: 'counts its own disk only when its own entry is on it (thesis 3.8)',
+      proves: 'does not count another machine’s write as its own acknowledgement (thesis 3.8)',
       given: [othersWritten],
       when: ack('a', 3, 2),
       says: [{ type: 'replica.appended' }, committed(1, 3), { type: 'replica.drained' }],
     },
     {
-      proves: 'ignores an acknowledgement of another term',
+      proves: 'ignores an acknowledgement from a different term',
       when: ack('a', 1, 2),
       says: [],
       state: { draining: 'waiting' },
     },
     {
-      proves: 'sends no entries to nodes of another term',
+      proves: 'sends no entries to a node in a different term',
       when: nack('a', 1, 0),
       says: [],
     },
     {
-      proves: 'follows a leader that is elected meanwhile, and accepts its entries',
+      proves: 'follows a newly elected leader and accepts its entries',
       given: [elected('c', 4)],
       when: prepare('c', 4, [3, 2], [entry(4, 'c')]),
       says: [{ type: 'replica.appended' }, { type: 'storage.write' }],
       state: 'backup',
     },
     {
-      proves: 'is no primary in the next term, whoever leads it',
+      proves: 'becomes a follower in the next term, even before a leader is known',
       given: [advanced(4)],
       when: ack('a', 3, 2),
       says: [],
       state: 'backup',
     },
     {
-      proves: 'does not follow the leader of a term that is over',
+      proves: 'does not follow the leader of an earlier term',
       when: elected('c', 2),
       says: [],
       state: { draining: 'waiting' },
@@ -215,7 +215,7 @@ describe('a primary that stops', () => {
 
 describe('acknowledgements', () => {
   rows([formed, ...FOLLOWING], {
-    proves: 'are sent when the replica’s own write is done, whatever else was written before',
+    proves: 'are sent when the replica’s own write completes, regardless of other machines’ writes',
     given: [othersWritten],
     when: written(1),
     says: [acked('a', 1, 2)],

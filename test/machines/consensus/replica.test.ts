@@ -1,6 +1,6 @@
 /**
- * How a replica joins, restarts and changes its role. (Raft, Ongaro and Ousterhout 2014, sections 5
- * and 7.)
+ * Tests how a replica joins a cluster, restarts and changes role (Raft, Ongaro and Ousterhout 2014,
+ * sections 5 and 7).
  */
 import { describe, expect, test } from 'vitest';
 import { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -31,10 +31,10 @@ const appended = (index: number, term: number, matched: number, commit = 0) => (
   commit,
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
-/** a leads term 1, and its three entries are on b's disk. */
+/** Node a is the leader of term 1, and node b has persisted its three entries. */
 const HOLDING = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
 
-describe('a node that joins', () => {
+describe('a joining node', () => {
   const state = { voters, members: [] };
   const text = JSON.stringify(state);
   const half = Math.floor(text.length / 2);
@@ -53,49 +53,49 @@ describe('a node that joins', () => {
 
   prove<typeof replicaMachine>(joining, [
     {
-      proves: 'asks for the snapshot, again and again (section 7)',
+      proves: 'requests the snapshot repeatedly (section 7)',
       when: timing.retryMs * 2,
       says: [fetches(0, 0), fetches(0, 0)],
       state: 'catchingUp',
     },
     {
-      proves: 'asks for the rest of the snapshot from where the last part ended (section 7)',
+      proves: 'requests the next snapshot chunk from the end of the previous one (section 7)',
       when: part(0, half),
       says: [fetches(300, half)],
       state: 'catchingUp',
     },
     {
-      proves: 'resumes after the last part when one is lost (section 7)',
+      proves: 'resumes after the last received chunk if a chunk is lost (section 7)',
       given: [part(0, half)],
       when: timing.retryMs,
       says: [fetches(300, half)],
     },
     {
-      proves: 'accepts no part twice (section 7)',
+      proves: 'ignores a duplicate chunk (section 7)',
       given: [part(0, half)],
       when: part(0, half),
       says: [],
     },
     {
-      proves: 'starts over when the snapshot is another one (section 7)',
+      proves: 'restarts the transfer if the snapshot has changed (section 7)',
       given: [part(0, half)],
       when: part(0, half, 400),
       says: [fetches(400, half)],
     },
     {
-      proves: 'asks the next leader when the one it asked is lost',
+      proves: 'requests the remaining chunks from the new leader after a leader change',
       given: [part(0, half)],
       when: elected('c', 2),
       says: [sends('c', { type: 'replica.fetch', index: 300, offset: half })],
     },
     {
-      proves: 'accepts no entries before it has the snapshot (section 5.3)',
+      proves: 'ignores log entries until it has the snapshot (section 5.3)',
       when: prepare('a', 1, [0, 0], [one]),
       says: [],
       state: 'catchingUp',
     },
     {
-      proves: 'starts from the snapshot when it is complete, and announces its state (section 7)',
+      proves: 'installs the complete snapshot and emits the restored state (section 7)',
       given: [part(0, half)],
       when: part(half, text.length),
       says: [
@@ -107,13 +107,13 @@ describe('a node that joins', () => {
       state: 'backup',
     },
     {
-      proves: 'acknowledges the snapshot only when it is on its disk (thesis 3.8)',
+      proves: 'acknowledges the snapshot only after persisting it (thesis 3.8)',
       given: [part(0, text.length)],
       when: written(1),
       says: [acked('a', 1, 300)],
     },
     {
-      proves: 'refuses an invalid snapshot, and asks again',
+      proves: 'rejects an invalid snapshot and requests it again',
       given: [
         chunk('a', {
           term: 1,
@@ -130,7 +130,7 @@ describe('a node that joins', () => {
     },
   ]);
 
-  test('and restarts with a snapshot of index 0 reports its whole log, because it may vote (thesis 3.8)', () => {
+  test('that restarts with a snapshot at index 0 reports its whole log, because it may vote (thesis 3.8)', () => {
     const stored = { base: { index: 0, term: 0, state }, first: 1, entries: [one, two] };
     const play = replica({ steps: [], stored });
     expect(take(play, joined)).toMatchObject([
@@ -148,7 +148,7 @@ describe('a node that joins', () => {
     expect(termsOf(play)).toEqual([1]);
   });
 
-  test('drops its log when a snapshot contradicts it (section 7)', () => {
+  test('discards its log if the log conflicts with the snapshot (section 7)', () => {
     const play = replica({ steps: [formed, ...HOLDING, elected('c', 2)] });
     const data = { term: 2, index: 2, indexTerm: 2, offset: 0, total: text.length, data: text };
     const said = take(play, chunk('c', data));
@@ -165,7 +165,7 @@ describe('a node that joins', () => {
     expect(play.snapshot.context.matched).toBe(301);
   });
 
-  test('acknowledges entries of a new leader although its snapshot is incomplete: the leader may need it (section 5.4.1)', () => {
+  test('accepts a new leader’s entries during a snapshot transfer, because the leader may need it for a majority (section 5.4.1)', () => {
     const play = replica({ steps: [formed, ...HOLDING, part(0, half, 9)] });
     expect(play.value).toBe('catchingUp');
     take(play, elected('c', 2));
@@ -174,10 +174,10 @@ describe('a node that joins', () => {
   });
 });
 
-describe('a restart', () => {
+describe('a restarted replica', () => {
   const state = { voters, members: [] };
 
-  test('restores the snapshot and the entries after it, and commits nothing anew (thesis 3.8)', () => {
+  test('restores the snapshot and the later entries, and does not commit any entry again (thesis 3.8)', () => {
     const stored = {
       base: { index: 4, term: 1, state },
       first: 3,
@@ -192,16 +192,17 @@ describe('a restart', () => {
     expect(play.snapshot.context).toMatchObject({ term: 2, durable: 6, commit: 4 });
   });
 
-  test('acknowledges nothing of a term older than the last vote (section 5.2)', () => {
+  test('acknowledges nothing from a term older than that of its last vote (section 5.2)', () => {
     const stored = { base: null, first: 1, entries: [one] };
-    // The election announces its term before the cluster is known, and so before any message.
+    // The election machine emits its term before the cluster is known, and therefore before any
+    // message arrives.
     const play = replica({ steps: [advanced(5), formed], stored });
     expect(take(play, prepare('a', 3, [0, 0], [one]))).toEqual([]);
     expect(play.snapshot.context).toMatchObject({ term: 5, leader: null });
   });
 });
 
-test('without a cluster a node has no log', () => {
+test('a node without a cluster ignores elections and log entries', () => {
   const play = new Play(replicaMachine, {
     id: 'b',
     store: 'sb',

@@ -1,7 +1,7 @@
 /**
- * How a node learns the cluster's time, how it bounds the error, and when it drops what it knew.
- * (Cristian, "Probabilistic clock synchronization", Distributed Computing 1989: the shortest round
- * trip gives the best estimate, and half of it bounds the error.)
+ * Tests how a node estimates cluster time, bounds the error and discards invalid estimates. The
+ * shortest round trip gives the best estimate, and half the round-trip time bounds the error
+ * (Cristian, "Probabilistic clock synchronization", Distributed Computing 1989).
  */
 import { describe, expect, test } from 'vitest';
 import { boundAt } from '../../../machines/consensus/clock-estimate.ts';
@@ -10,24 +10,25 @@ import { lan } from '../../../protocol/district/timing.ts';
 import { heard, only, Play, sent, typesOf } from '../play.ts';
 
 const timing = lan();
-/** The node's incarnation. */
 const LIFE = 7;
 const input = { id: 'n1', incarnation: LIFE, timing };
 const played = (nowMs = 1000) => new Play(timekeeperMachine, input, { nowMs });
 
 type Playing = ReturnType<typeof played>;
 
-/** The leader's answer to the question sent at `sentMs`, when its clock showed `groupMs`. */
+/**
+ * The leader's response to the request sent at `sentMs`. `groupMs` is the leader's clock reading.
+ */
 const tell = (sentMs: number, groupMs: number, term = 1, life = LIFE) =>
   heard('n2', { type: 'timekeeper.tell', term, sentMs, groupMs, life } as const);
 
-/** Makes the node ask for the time now; returns when it asked. */
+/** Triggers a time request immediately, and returns the time at which it was sent. */
 const asked = (play: Playing): number => {
   play.hear({ type: 'clock.due', id: 'timekeeper:ask', atMs: play.nowMs });
   return play.nowMs;
 };
 
-/** How far two clocks may drift apart in this time. */
+/** Returns the maximum relative drift of two clocks over `ms` milliseconds. */
 const drift = (ms: number) => (2 * ms * timing.clockDriftPpmMax) / 1e6;
 
 const elected = (leader: string, term: number) =>
@@ -37,7 +38,10 @@ const jumped = { type: 'clock.jumped', byMs: 5000 } as const;
 const ask = (sentMs: number, echo?: { term: number; groupMs: number }) =>
   heard('n3', { type: 'timekeeper.ask', sentMs, ...(echo && { heard: echo }) } as const, 4);
 
-/** One round trip that takes `thereMs` and `backMs`, while the cluster's time is ours + 5000. */
+/**
+ * Simulates one round trip with the delays `thereMs` and `backMs`. Cluster time is 5000 ms ahead of
+ * the local clock.
+ */
 const exchange = (play: Playing, thereMs: number, backMs: number) => {
   const sentMs = asked(play);
   play.pass(thereMs);
@@ -46,14 +50,14 @@ const exchange = (play: Playing, thereMs: number, backMs: number) => {
   return only(play.hear(tell(sentMs, groupMs)), 'timekeeper.synced')[0];
 };
 
-describe('a backup', () => {
+describe('a follower', () => {
   const backup = (nowMs?: number) => {
     const play = played(nowMs);
     play.hear(elected('n2', 1));
     return play;
   };
 
-  test('asks the leader at once, a few times quickly, then every timeSyncMs', () => {
+  test('requests the time immediately, then a few times at short intervals, then every timeSyncMs', () => {
     const play = played();
     const said = play.hear(elected('n2', 1));
     expect(sent(said)).toEqual([{ to: 'n2', message: { type: 'timekeeper.ask', sentMs: 1000 } }]);
@@ -70,10 +74,10 @@ describe('a backup', () => {
     [0, 10, 4995],
     [30, 10, 5010],
   ])(
-    'learns the offset from delays of %d and %d ms, with an error within its bound',
+    'estimates the offset within its error bound when the delays are %d and %d ms',
     (there, back, offsetMs) => {
       const synced = exchange(backup(), there, back);
-      // Half the round trip, and the drift since the question.
+      // The bound is half the round-trip time plus the drift since the request.
       const boundMs = (there + back) / 2 + drift(there + back);
       expect(synced).toEqual({
         type: 'timekeeper.synced',
@@ -86,7 +90,7 @@ describe('a backup', () => {
     },
   );
 
-  test('accepts an answer only to a question that it asked, and only once', () => {
+  test('accepts a response only for a pending request, and only once', () => {
     const play = backup();
     play.pass(100);
     const sentMs = play.nowMs;
@@ -97,14 +101,14 @@ describe('a backup', () => {
     expect(play.hear(tell(sentMs, sentMs + 9000))).toEqual([]);
   });
 
-  test('reports a bound that grows with the age of its estimate', () => {
+  test('reports an error bound that grows with the age of the estimate', () => {
     const play = backup();
     exchange(play, 1, 1);
     play.pass(10_000);
     expect(exchange(play, 0, 100)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(10_102) });
   });
 
-  test('keeps the best round trip as long as it is the best, however many worse ones follow', () => {
+  test('retains the best sample, regardless of how many worse samples follow', () => {
     const play = backup();
     exchange(play, 1, 1);
     expect(exchange(play, 50, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(52) });
@@ -112,14 +116,14 @@ describe('a backup', () => {
     expect(exchange(play, 20, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(232) });
   });
 
-  test('keeps its estimate when the same leader is announced again', () => {
+  test('retains its estimate when the same leader is announced again', () => {
     const play = backup();
     exchange(play, 1, 1);
     play.hear(elected('n2', 1));
     expect(exchange(play, 0, 450)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(452) });
   });
 
-  test('prefers a fresh round trip to a shorter one that has aged too much', () => {
+  test('prefers a recent sample to an older one whose error bound has grown larger', () => {
     const play = backup();
     exchange(play, 1, 1);
     play.pass(100);
@@ -128,22 +132,25 @@ describe('a backup', () => {
     expect(exchange(play, 6, 0)).toMatchObject({ offsetMs: 5003, boundMs: 3 + drift(6) });
   });
 
-  test('accepts answers only from the leader of its term', () => {
+  test('accepts responses only from the leader of the current term', () => {
     const play = backup();
     expect(play.hear(tell(1000, 9000, 2))).toEqual([]);
     expect(play.hear({ ...tell(1000, 9000), from: 'n3' })).toEqual([]);
   });
 
   test.each([
-    ['of another life, whose clock began at another time', tell(990, 9000, 1, LIFE - 1)],
-    ['on a clock that stood later', tell(900_000, 9000)],
-  ])('ignores the answer to a question %s', (_, late) => {
+    [
+      'from an earlier incarnation, whose clock had a different origin',
+      tell(990, 9000, 1, LIFE - 1),
+    ],
+    ['with a send time in the future', tell(900_000, 9000)],
+  ])('ignores the response to a request %s', (_, late) => {
     const play = backup();
     expect(play.hear(late)).toEqual([]);
     expect(exchange(play, 1, 1)).toMatchObject({ offsetMs: 5000, term: 1 });
   });
 
-  test('drops the samples of a leader when another one follows', () => {
+  test('discards the samples of the previous term when a new term begins', () => {
     const play = backup();
     exchange(play, 1, 1);
     play.hear(elected('n2', 2));
@@ -159,7 +166,7 @@ describe('a backup', () => {
     });
   });
 
-  test('keeps its estimates of earlier timescales, and lets them run free', () => {
+  test('retains free-running estimates of earlier timescales', () => {
     const play = backup();
     exchange(play, 1, 1);
     play.hear(elected('n3', 2));
@@ -170,7 +177,7 @@ describe('a backup', () => {
     ]);
   });
 
-  test('keeps the last few timescales, not all', () => {
+  test('retains only the 16 most recent timescales', () => {
     const play = played();
     for (let term = 1; term <= 18; term += 1) {
       play.hear(elected('n2', term));
@@ -180,8 +187,8 @@ describe('a backup', () => {
     expect(terms).toEqual(Array.from({ length: 16 }, (_, k) => k + 3));
   });
 
-  describe('whose clock or whose leader’s clock has jumped', () => {
-    test('drops all estimates when a round trip contradicts one', () => {
+  describe('after a jump of its own or the leader’s clock', () => {
+    test('discards all estimates when a sample contradicts the current estimate', () => {
       const play = backup();
       exchange(play, 1, 1);
       const said = play.hear(tell(asked(play), play.nowMs + 5002));
@@ -194,14 +201,17 @@ describe('a backup', () => {
       [5000 - 1 - drift(2), 'timekeeper.synced'],
       [5000 + 1.1 + drift(2), 'timekeeper.voided'],
       [5000 - 1.1 - drift(2), 'timekeeper.voided'],
-    ])('judges by both bounds whether %d ms contradict 5000: %s', (offsetMs, verdict) => {
-      const play = backup();
-      exchange(play, 1, 1);
-      const said = play.hear(tell(asked(play), play.nowMs + offsetMs));
-      expect(typesOf(said)).toContain(verdict);
-    });
+    ])(
+      'uses both error bounds to check an offset of %d ms against the estimate of 5000 ms: %s',
+      (offsetMs, verdict) => {
+        const play = backup();
+        exchange(play, 1, 1);
+        const said = play.hear(tell(asked(play), play.nowMs + offsetMs));
+        expect(typesOf(said)).toContain(verdict);
+      },
+    );
 
-    test('allows for the drift of both clocks since', () => {
+    test('allows for the drift of both clocks since the last sample', () => {
       const play = backup();
       exchange(play, 1, 1);
       play.pass(10_000);
@@ -211,7 +221,7 @@ describe('a backup', () => {
       ]);
     });
 
-    test('drops all estimates when its host reports a jump, and asks anew', () => {
+    test('discards all estimates and requests the time again when the host reports the jump', () => {
       const play = backup();
       exchange(play, 1, 1);
       play.hear(elected('n2', 2));
@@ -220,7 +230,7 @@ describe('a backup', () => {
       expect(typesOf(said)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
       expect(said[0]).toEqual({
         type: 'timekeeper.voided',
-        reason: 'our clock stood still or jumped by 5000 ms',
+        reason: 'the local clock paused or jumped by 5000 ms',
       });
       expect(play.snapshot.context.estimates).toEqual([]);
       play.pass(timing.timeSyncMs / 10);
@@ -232,10 +242,10 @@ describe('a backup', () => {
     });
 
     test.each([
-      ['its host says so', () => jumped],
-      ['it is contradicted', ({ nowMs }: Playing) => tell(nowMs, nowMs + 9000)],
+      ['jump reported by the host', () => jumped],
+      ['jump detected from a sample', ({ nowMs }: Playing) => tell(nowMs, nowMs + 9000)],
     ])(
-      'ignores answers to earlier questions, which may have waited at this host (%s)',
+      'ignores responses to earlier requests, which may have been queued on this host (%s)',
       (_, event) => {
         const play = backup();
         exchange(play, 1, 1);
@@ -252,13 +262,13 @@ describe('a backup', () => {
     );
   });
 
-  describe('that reports its presence', () => {
+  describe('that proves its presence', () => {
     const echoes = (said: Parameters<typeof sent>[0]) =>
       sent(said).map(({ message }) =>
         message.type === 'timekeeper.ask' ? (message.heard ?? 'nothing') : message.type,
       );
 
-    test('does so only when it has settled in this cluster', () => {
+    test('echoes the leader’s time only after it has settled in the cluster', () => {
       const play = backup();
       play.hear(tell(asked(play), 6000));
       expect(echoes(play.pass(200))).toEqual(['nothing']);
@@ -266,7 +276,7 @@ describe('a backup', () => {
       expect(echoes(play.pass(200))).toEqual([{ term: 1, groupMs: 6000 }]);
     });
 
-    test('echoes the last answer of this term, and none of another', () => {
+    test('echoes the last response of the current term, and none from other terms', () => {
       const play = backup();
       play.hear(settled);
       play.hear(tell(asked(play), 6000));
@@ -277,7 +287,7 @@ describe('a backup', () => {
       expect(echoes(play.pass(200))).toEqual(['nothing']);
     });
 
-    test('echoes no answer from before its clock jumped', () => {
+    test('does not echo a response received before its clock jumped', () => {
       const play = backup();
       play.hear(settled);
       play.hear(tell(asked(play), 6000));
@@ -293,7 +303,7 @@ describe('a leader', () => {
     return play;
   };
 
-  test('that is the first uses the time of its own clock', () => {
+  test('uses its own clock as cluster time if it is the first leader', () => {
     const play = played();
     const said = play.hear(elected('n1', 1));
     expect(said).toEqual([
@@ -309,7 +319,7 @@ describe('a leader', () => {
     ]);
   });
 
-  test('continues with the offset it had: the cluster’s time does not jump when leaders change', () => {
+  test('keeps its previous offset, so that cluster time does not jump on a leader change', () => {
     const play = played();
     play.hear(elected('n2', 1));
     exchange(play, 1, 1);
@@ -321,7 +331,7 @@ describe('a leader', () => {
     ]);
   });
 
-  test('reports how far its timescale may be from earlier ones, by their age', () => {
+  test('reports error bounds relative to earlier timescales, which grow with their age', () => {
     const play = played();
     play.hear(elected('n2', 1));
     exchange(play, 1, 1);
@@ -342,7 +352,7 @@ describe('a leader', () => {
     });
   });
 
-  test('has no error against its own clock, however long it leads', () => {
+  test('has an error bound of zero for its own clock, regardless of elapsed time', () => {
     const play = leader();
     const own = { term: 1, offsetMs: 0, boundMs: 0, takenMs: 1000, isOwn: true };
     expect(play.snapshot.context.estimates).toEqual([own]);
@@ -350,13 +360,13 @@ describe('a leader', () => {
   });
 
   test.each<[string, { term: number; groupMs: number } | undefined, number | null]>([
-    ['repeats no answer', undefined, null],
-    ['repeats the answer at 1500 of this term', { term: 1, groupMs: 1500 }, 1500],
-    ['repeats an answer of this very moment', { term: 1, groupMs: 2000 }, 2000],
-    ['repeats an answer from the future', { term: 1, groupMs: 2000.1 }, null],
-    ['repeats an answer of another term', { term: 2, groupMs: 1500 }, null],
-    ['repeats an answer of an earlier term', { term: 0, groupMs: 1500 }, null],
-  ])('judges whether a peer that %s is present', (_, echo, sinceMs) => {
+    ['echoes no response', undefined, null],
+    ['echoes a response sent at 1500 ms in this term', { term: 1, groupMs: 1500 }, 1500],
+    ['echoes a response with the current time', { term: 1, groupMs: 2000 }, 2000],
+    ['echoes a response with a future time', { term: 1, groupMs: 2000.1 }, null],
+    ['echoes a response from a later term', { term: 2, groupMs: 1500 }, null],
+    ['echoes a response from an earlier term', { term: 0, groupMs: 1500 }, null],
+  ])('determines the presence of a peer that %s', (_, echo, sinceMs) => {
     const play = leader();
     play.pass(1000);
     const present = only(play.hear(ask(77, echo)), 'timekeeper.present');
@@ -364,7 +374,7 @@ describe('a leader', () => {
     expect(present).toEqual(sinceMs === null ? [] : [known]);
   });
 
-  test('whose clock has jumped gives no more time in its term, because its clock is the time', () => {
+  test('stops serving the time in its term after its clock jumps, because that clock defines cluster time', () => {
     const play = leader();
     expect(typesOf(play.hear(jumped))).toEqual(['timekeeper.voided']);
     expect(play.hear(ask(77, { term: 1, groupMs: 1000 }))).toEqual([]);
@@ -375,7 +385,7 @@ describe('a leader', () => {
     ]);
   });
 
-  test('is the only node that answers questions about the time', () => {
+  test('is the only node that responds to time requests', () => {
     expect(played().hear(ask(0))).toEqual([]);
   });
 });

@@ -1,4 +1,7 @@
-/** Shows whose contract a node accepts during and after a change. */
+/**
+ * Tests which cluster configurations (`contract`) a node accepts from peers during and after a
+ * change.
+ */
 import { describe, expect, test } from 'vitest';
 import { type Digests, isCompatible } from '../../../machines/membership/compatible-contracts.ts';
 import type { Message, Only } from '../../../protocol/cluster/event.ts';
@@ -20,29 +23,39 @@ const digests = (rest: Partial<Digests> = {}): Digests => ({
   ...rest,
 });
 
-describe('a contract is compatible', () => {
+describe('a peer’s cluster configuration', () => {
   const HERE = digests({ contract: 'two', filed: 'one', former: ['one'], next: 'three' });
   test.each<[string, Digests, Rest & { contract: string; group: string }, boolean]>([
-    ['that is the same', digests(), { contract: 'one', group: 'g' }, true],
-    ['that was in force before', HERE, { contract: 'one', group: 'g' }, true],
-    ['that comes next', HERE, { contract: 'three', group: 'g' }, true],
-    ['of a node without a group, by its file', HERE, { contract: 'one', group: '' }, true],
-    ['that replaced ours', digests(), { contract: 'two', former: ['one'], group: 'g' }, true],
+    ['is compatible if it is the active one', digests(), { contract: 'one', group: 'g' }, true],
+    ['is compatible if it was active before', HERE, { contract: 'one', group: 'g' }, true],
+    ['is compatible if it is the pending one', HERE, { contract: 'three', group: 'g' }, true],
     [
-      'that ours will replace',
+      'is compatible if the peer has no cluster and its district file has a former configuration',
+      HERE,
+      { contract: 'one', group: '' },
+      true,
+    ],
+    [
+      'is compatible if it has replaced the local one',
+      digests(),
+      { contract: 'two', former: ['one'], group: 'g' },
+      true,
+    ],
+    [
+      'is compatible if the local one is about to replace it',
       digests({ contract: 'two', filed: 'two' }),
       { contract: 'one', next: 'two', group: 'g' },
       true,
     ],
-    ['that the group never had', HERE, { contract: 'four', group: 'g' }, false],
+    ['is incompatible if the cluster never had it', HERE, { contract: 'four', group: 'g' }, false],
     [
-      'of another group, if the node’s file is compatible there',
+      'from another cluster is compatible if that cluster accepts the local district file',
       HERE,
       { contract: 'five', former: ['one'], group: 'h' },
       true,
     ],
     [
-      'of another group that is compatible only through changes of our own group',
+      'from another cluster is incompatible if it matches only the history of the local cluster',
       { ...HERE, filed: 'two' },
       { contract: 'one', group: 'h' },
       false,
@@ -75,7 +88,7 @@ describe('a member', () => {
     return play;
   };
 
-  test('announces the present, the former and the next contract as soon as they change', () => {
+  test('announces the active, former and pending configurations as soon as they change', () => {
     const play = formed();
     play.hear(changed(second, [first], third));
     const [said] = sent(play.pass(500));
@@ -87,7 +100,7 @@ describe('a member', () => {
     });
   });
 
-  test('does not announce the next contract before it is prepared', () => {
+  test('does not announce a newly prepared configuration until a peer requests an announcement', () => {
     const play = formed();
     play.hear(changed(first, [], second));
     expect(sent(play.pass(500))).toEqual([]);
@@ -96,13 +109,13 @@ describe('a member', () => {
     expect(said?.message).toMatchObject({ contract: digest(first), next: digest(second) });
   });
 
-  test('announces only one contract if there was no change', () => {
+  test('announces only the active configuration if it has never changed', () => {
     const [said] = sent(formed().pass(10_000));
     expect(Object.keys(said?.message ?? {})).not.toContain('former');
     expect(Object.keys(said?.message ?? {})).not.toContain('next');
   });
 
-  test('adds nodes with the next, a former or the present contract to its view', () => {
+  test('adds peers with the pending or a former configuration to its view', () => {
     for (const [ours, state, theirs] of [
       [first, changed(first, [], second), second],
       [second, changed(second, [first]), first],
@@ -114,7 +127,7 @@ describe('a member', () => {
     }
   });
 
-  test('rejects a withdrawn contract, and one that the group never had', () => {
+  test('rejects a withdrawn configuration and one that the cluster never had', () => {
     const play = formed();
     play.hear(changed(first, [], second));
     play.hear(changed(first, []));
@@ -123,14 +136,14 @@ describe('a member', () => {
     }
   });
 
-  test('starts with the contract of its store, and accepts the one of its file', () => {
+  test('starts with the configuration in its store, and accepts the one in its district file', () => {
     const play = formed({ contract: ofTiming(second), filed: first, agreed });
     const [said] = sent(play.pass(10_000));
     expect(said?.message).toMatchObject({ contract: digest(second), former: [digest(first)] });
     expect(only(from(play, { contract: digest(first) }), 'membership.joined')).toHaveLength(1);
   });
 
-  test('does not report a stranger when it gets a contract that it accepts', () => {
+  test('reports a mismatch only for a configuration that it does not accept', () => {
     const play = formed({ contract: ofTiming(second), filed: first, agreed });
     const message = { type: 'membership.contract', district: 'town' } as const;
     const said = (timing: Timing) =>

@@ -1,6 +1,6 @@
 /**
- * Shows how the failure detector works in a large view: who sends heartbeats to whom, who reports a
- * failure, and who believes it (SWIM, DSN 2002, sections 3.1 and 4.1).
+ * Tests the failure detector in a large view: which nodes exchange heartbeats, which nodes report a
+ * failure, and which nodes accept the report (SWIM, DSN 2002, sections 3.1 and 4.1).
  */
 import { describe, expect, test } from 'vitest';
 import { detectorMachine } from '../../../machines/membership/detector.ts';
@@ -36,7 +36,10 @@ const joined = (peer: string) =>
     port: 6000,
   }) as const;
 
-/** Node n1 of forty, in a group, under a leader that it does not monitor otherwise. */
+/**
+ * Starts node n1 in a cluster of 40 nodes. By default, the leader is not one of its ring
+ * neighbours.
+ */
 const district = ({ leader = stranger, votes = false } = {}) => {
   const play = new Play(detectorMachine, { id: 'n1', store: 's1', timing }, { nowMs: 10_000 });
   for (const peer of others) play.hear(joined(peer));
@@ -60,7 +63,7 @@ const leaderBeat = (from: string) =>
     commit: 0,
   } as const);
 
-/** Advances the clock while the nodes in `living`, and the leader, send heartbeats as expected. */
+/** Advances the clock while the leader and the nodes in `living` send heartbeats on schedule. */
 const live = (play: Playing, living: readonly string[], ms: number, leader = stranger) => {
   const first = play.told.length;
   for (let passed = 0, turn = 0; passed < ms; passed += beatMs, turn += 1) {
@@ -75,32 +78,32 @@ const live = (play: Playing, living: readonly string[], ms: number, leader = str
 const to = (said: readonly Emitted[], type: string) =>
   sent(said).flatMap((one) => (one.message.type === type ? [one.to] : []));
 
-describe('an ordinary node', () => {
-  test('sends heartbeats at the usual rate, to one monitor after another and to nobody else', () => {
+describe('a follower in a large view', () => {
+  test('sends heartbeats at the normal rate, round-robin to its monitors only', () => {
     const said = district().pass(beatMs * 8);
     expect(to(said, 'detector.pulse')).toEqual([...monitors.slice(1), ...monitors, monitors[0]]);
     expect(to(said, 'detector.beat')).toEqual([]);
   });
 
-  test('sends the state of its log to the leader with every heartbeat if it is a voter', () => {
+  test('also sends its log position to the leader on every heartbeat if it is a voter', () => {
     const said = district({ votes: true }).pass(beatMs * 4);
     expect(to(said, 'detector.beat')).toEqual(Array(4).fill(stranger));
     expect(to(said, 'detector.pulse')).toHaveLength(4);
   });
 
-  test('monitors its neighbours on the ring and the leader, and nobody else', () => {
+  test('monitors only its ring neighbours and the leader', () => {
     const { peers } = district().snapshot.context;
     expect(Object.keys(peers).sort()).toEqual([...watched, stranger].sort());
   });
 
-  test('expects one heartbeat for each round of monitors', () => {
+  test('expects only one heartbeat from each peer per round-robin cycle', () => {
     const said = live(district(), watched, 30_000);
     expect(typesOf(said).filter((type) => /suspected|failed|obituary/.test(type))).toEqual([]);
   });
 });
 
 describe('the leader of a large view', () => {
-  test('sends heartbeats to all, with the checksum of its view', () => {
+  test('multicasts heartbeats that carry the checksum of its view', () => {
     const said = district({ leader: 'n1' }).pass(beatMs * 2);
     const beats = sent(said).filter(({ message }) => message.type === 'detector.beat');
     expect(beats).toMatchObject(
@@ -109,7 +112,7 @@ describe('the leader of a large view', () => {
     expect(to(said, 'detector.pulse')).toEqual([]);
   });
 
-  test('tells all when it steps down, because nobody would notice otherwise', () => {
+  test('multicasts a heartbeat when it steps down, because other nodes would not notice otherwise', () => {
     const said = district({ leader: 'n1' }).hear({
       type: 'election.lost',
       term: 1,
@@ -128,7 +131,7 @@ describe('a monitor', () => {
     return { play, said: live(play, watched.slice(1), heartbeatTimeoutMs + beatMs * 4) };
   };
 
-  test('fails a peer that nobody reaches within T_hb, and tells all, once', () => {
+  test('marks an unreachable peer as failed within T_hb, and multicasts one dead notice', () => {
     const { play, said } = silenced();
     expect(only(said, 'detector.failed')).toMatchObject([{ peer: victim }]);
     expect(sent(said).filter(({ message }) => message.type === 'detector.obituary')).toMatchObject([
@@ -141,13 +144,13 @@ describe('a monitor', () => {
     expect(times[0]).toBeLessThanOrEqual(lastHeardAt + heartbeatTimeoutMs);
   });
 
-  test('first probes it, directly and through others', () => {
+  test('first probes an unresponsive peer directly and indirectly', () => {
     const { said } = silenced();
     expect(to(said, 'detector.probe')).toContain(victim);
     expect(to(said, 'detector.ask')).toHaveLength(3);
   });
 
-  test('that receives nothing from anybody is cut off itself, and tells nobody', () => {
+  test('sends no dead notice if it receives no messages at all, because it may be partitioned itself', () => {
     const play = district();
     live(play, watched, 64 * beatMs);
     const said = live(play, [], heartbeatTimeoutMs * 2, '');
@@ -155,12 +158,12 @@ describe('a monitor', () => {
     expect(to(said, 'detector.obituary')).toEqual([]);
   });
 
-  test('tells all at once when the peer’s host reports that the process is gone', () => {
+  test('multicasts a dead notice immediately if the peer’s host refuses the connection', () => {
     const said = district().hear({ type: 'wire.lost', peer: victim, why: 'refused' });
     expect(typesOf(said)).toEqual(['detector.suspected', 'detector.failed', 'detector.obituary']);
   });
 
-  test('takes over the neighbours of a node that left, and opens connections to them', () => {
+  test('takes over monitoring when a neighbour leaves, and probes the new neighbour to connect to it', () => {
     const play = district();
     const left = { type: 'membership.left', peer: victim, how: 'failed', reason: '' } as const;
     const said = play.hear(left);
@@ -175,12 +178,12 @@ describe('a monitor', () => {
 });
 
 describe('a node that does not monitor a peer', () => {
-  test('fails it when its host reports that the process is gone, but does not tell all', () => {
+  test('marks the peer as failed if its host refuses the connection, but sends no dead notice', () => {
     const said = district().hear({ type: 'wire.lost', peer: monitors[0] ?? '', why: 'refused' });
     expect(typesOf(said)).toEqual(['detector.failed']);
   });
 
-  test('probes it when the leader’s view lacks it, and fails it if it does not answer', () => {
+  test('probes the peer if the leader’s view lacks it, and marks it as failed if it does not respond', () => {
     const play = district();
     live(play, watched, 5_000);
     const asked = play.hear({ type: 'membership.doubted', peer: monitors[0] ?? '' });
@@ -190,7 +193,7 @@ describe('a node that does not monitor a peer', () => {
     expect(to(said, 'detector.obituary')).toEqual([]);
   });
 
-  test('stops watching it once it has answered', () => {
+  test('stops monitoring the probed peer once it responds', () => {
     const play = district();
     const peer = monitors[0] ?? '';
     play.hear({ type: 'membership.doubted', peer });
@@ -199,30 +202,30 @@ describe('a node that does not monitor a peer', () => {
   });
 });
 
-describe('an obituary', () => {
+describe('a dead notice', () => {
   const obituary = (peer: string, peerIncarnation = 1) =>
     heard('n9', { type: 'detector.obituary', peer, peerIncarnation, reason: 'silent' } as const);
 
-  test('is believed by nodes that know nothing newer, and its sender is named', () => {
+  test('is accepted by a node with no newer information, and the reason includes the sender', () => {
     const said = district().hear(obituary(monitors[0] ?? ''));
     expect(said).toEqual([
-      { type: 'detector.failed', peer: monitors[0], reason: 'silent (says n9)' },
+      { type: 'detector.failed', peer: monitors[0], reason: 'silent (reported by n9)' },
     ]);
   });
 
   test.each([
-    ['of a peer that sent something recently', stranger, 1],
-    ['of another incarnation', monitors[0] ?? '', 0],
-    ['of a node outside the view', 'n99', 1],
-    ['of the receiver itself', 'n1', 1],
-  ])('%s is not believed', (_, peer, incarnation) => {
+    ['about a peer that recently sent a message', stranger, 1],
+    ['about a different incarnation', monitors[0] ?? '', 0],
+    ['about a node outside the view', 'n99', 1],
+    ['about the receiver itself', 'n1', 1],
+  ])('%s is ignored', (_, peer, incarnation) => {
     const play = district();
     play.hear(leaderBeat(stranger));
     expect(play.hear(obituary(peer, incarnation))).toEqual([]);
   });
 });
 
-test('no node is failed when a view grows or shrinks across the limit for large views', () => {
+test('no node is marked as failed when a view grows or shrinks across the threshold for large views', () => {
   const play = new Play(detectorMachine, { id: 'n1', store: 's1', timing });
   const said: Emitted[] = [];
   for (const peer of others) said.push(...play.hear(joined(peer)));

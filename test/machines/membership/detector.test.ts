@@ -1,6 +1,6 @@
 /**
- * Shows each rule of the failure detector: φ-accrual (Hayashibara et al., SRDS 2004), indirect
- * probes (SWIM, DSN 2002, section 3.1), and doubting oneself first (Lifeguard, DSN 2018).
+ * Tests each rule of the failure detector: φ accrual (Hayashibara et al., SRDS 2004), indirect
+ * probes (SWIM, DSN 2002, section 3.1) and local health awareness (Lifeguard, DSN 2018).
  */
 import { describe, expect, test } from 'vitest';
 import { detectorMachine } from '../../../machines/membership/detector.ts';
@@ -23,7 +23,7 @@ const joined = (peer: string) =>
     port: 6000,
   }) as const;
 
-/** A node that monitors these peers, which have sent regular heartbeats so far. */
+/** Starts a node that monitors the given peers and has received regular heartbeats from them. */
 const watching = (peers: readonly string[], beats = 10, lateMs = () => 0) => {
   const input = { id: 'n1', store: 's1', timing };
   const play = new Play(detectorMachine, input, { nowMs: 10_000, lateMs });
@@ -38,8 +38,8 @@ const watching = (peers: readonly string[], beats = 10, lateMs = () => 0) => {
 type Playing = ReturnType<typeof watching>;
 
 /**
- * Advances the clock while only the peers in `living` send heartbeats. Returns what was emitted,
- * with the time since the start.
+ * Advances the clock while only the peers in `living` send heartbeats. Returns the emitted events,
+ * each with its time since the start of the call.
  */
 const keepBeating = (play: Playing, living: readonly string[], ms: number) => {
   const from = play.nowMs;
@@ -58,20 +58,20 @@ const timeOf = (told: { ms: number; event: Emitted }[], type: string, peer = 'n2
 const addressee = (event: Emitted) =>
   event.type === 'wire.send' ? event.to : 'peer' in event ? event.peer : undefined;
 
-describe('a peer that falls silent', () => {
+describe('an unresponsive peer', () => {
   const arrivals = { meanMs: beatMs + timing.acceptablePauseMs, deviationMs: 40 };
   const suspectedMs = silenceUntil(timing.suspicionPhi, arrivals);
 
-  test('is suspected when φ reaches the threshold, with the reason (SRDS 2004)', () => {
+  test('is suspected when φ reaches the threshold, and the event gives the reason (SRDS 2004)', () => {
     const told = keepBeating(watching(['n2']), [], 4000);
     expect(timeOf(told, 'detector.suspected')).toBeCloseTo(suspectedMs, 3);
     const events = told.map(({ event }) => event);
     expect(only(events, 'detector.suspected')).toMatchObject([
-      { reason: expect.stringMatching(/silent for \d+ ms, expected every 320 ± 40 ms, φ 8/) },
+      { reason: expect.stringMatching(/no heartbeat for \d+ ms, expected every 320 ± 40 ms, φ 8/) },
     ]);
   });
 
-  test('is failed once, at most T_hb after the last sign of life', () => {
+  test('is marked as failed once, at most T_hb after its last message', () => {
     for (const lateMs of [0, 50, 99]) {
       const told = keepBeating(
         watching(['n2'], 10, () => lateMs),
@@ -85,12 +85,12 @@ describe('a peer that falls silent', () => {
     }
   });
 
-  test('is failed after T_hb even if it never sent a heartbeat', () => {
+  test('is marked as failed within T_hb even if it never sent a heartbeat', () => {
     const told = keepBeating(watching(['n2'], 0), [], 10_000);
     expect(timeOf(told, 'detector.failed')).toBeLessThanOrEqual(heartbeatTimeoutMs);
   });
 
-  test('is probed directly at T_hb / 2, then through three trusted peers (SWIM 3.1)', () => {
+  test('is probed directly at T_hb / 2, then indirectly through three unsuspected peers (SWIM 3.1)', () => {
     const peers = ['n2', 'n3', 'n4', 'n5', 'n6'];
     const told = keepBeating(watching(peers), ['n3', 'n4', 'n5', 'n6'], 4000);
     expect(timeOf(told, 'detector.probe')).toBeLessThanOrEqual(heartbeatTimeoutMs / 2);
@@ -105,20 +105,20 @@ describe('a peer that falls silent', () => {
     expect(told.filter(({ event }) => event.type === 'detector.failed')).toHaveLength(1);
   });
 
-  test('is not used as a helper for another silent peer', () => {
+  test('is not used to relay an indirect probe of another unresponsive peer', () => {
     const told = keepBeating(watching(['n2', 'n3']), [], 4000);
     expect(timeOf(told, 'detector.ask', 'n3')).toBeUndefined();
   });
 
   test.each([
-    ['its beat', heard('n2', beat('n2'))],
-    ['its answer to a probe', heard('n2', { type: 'detector.alive' })],
-    ['its own probe', heard('n2', { type: 'detector.probe' })],
+    ['it sends a heartbeat', heard('n2', beat('n2'))],
+    ['it acknowledges a probe', heard('n2', { type: 'detector.alive' })],
+    ['it sends a probe', heard('n2', { type: 'detector.probe' })],
     [
-      'a helper’s report that it answered',
+      'another peer relays an indirect ack',
       heard('n3', { type: 'detector.vouch', peer: 'n2', peerIncarnation: 1 }),
     ],
-  ] as const)('is no longer suspected after %s, and then has T_hb again', (_, sign) => {
+  ] as const)('is no longer suspected when %s, and its T_hb timeout restarts', (_, sign) => {
     const play = watching(['n2', 'n3']);
     keepBeating(play, ['n3'], 2800);
     expect(only(play.hear(sign), 'detector.cleared')).toEqual([
@@ -130,7 +130,7 @@ describe('a peer that falls silent', () => {
     expect(failedMs).toBeLessThanOrEqual(heartbeatTimeoutMs);
   });
 
-  test('stays suspected after a message of an earlier incarnation, or from a helper about one', () => {
+  test('stays suspected after a heartbeat or an indirect ack for an earlier incarnation', () => {
     const play = watching(['n2', 'n3']);
     keepBeating(play, ['n3'], 2800);
     const old = { type: 'detector.vouch', peer: 'n2', peerIncarnation: 0 } as const;
@@ -146,7 +146,7 @@ describe('a peer that falls silent', () => {
   });
 });
 
-describe('another contract', () => {
+describe('a new cluster configuration', () => {
   const changed = (heartbeatMs: number, everyMs = beatMs) => ({
     type: 'contract.changed' as const,
     timing: { ...timing, heartbeatTimeoutMs: heartbeatMs, beatMs: everyMs },
@@ -155,7 +155,7 @@ describe('another contract', () => {
   });
 
   test.each([2_000, 6_000])(
-    'applies to a silence that has already begun: failed after %d ms',
+    'applies to a timeout that is already running: the peer fails after %d ms',
     (ms) => {
       const play = watching(['n2', 'n3']);
       keepBeating(play, ['n3'], beatMs * 4);
@@ -167,7 +167,7 @@ describe('another contract', () => {
     },
   );
 
-  test('with slower heartbeats does not cause suspicions of nodes that have not changed over yet', () => {
+  test('with a different heartbeat interval causes no suspicion of peers that have not switched yet', () => {
     for (const everyMs of [beatMs - 60, beatMs + 60]) {
       const play = watching(['n2', 'n3']);
       play.hear(changed(heartbeatTimeoutMs, everyMs));
@@ -177,32 +177,32 @@ describe('another contract', () => {
   });
 });
 
-describe('a broken connection', () => {
-  test('that was reset causes a probe, and proves nothing by itself', () => {
+describe('a connection', () => {
+  test('reset triggers a probe, but no suspicion', () => {
     const said = watching(['n2']).hear({ type: 'wire.lost', peer: 'n2', why: 'reset' });
     expect(sent(said)).toEqual([{ to: 'n2', message: { type: 'detector.probe' } }]);
     expect(said).toHaveLength(1);
   });
 
-  test('that is refused fails the peer at once, because its host reports that the process is gone', () => {
+  test('refusal marks the peer as failed immediately, because its process is not running', () => {
     const said = watching(['n2']).hear({ type: 'wire.lost', peer: 'n2', why: 'refused' });
     expect(typesOf(said)).toEqual(['detector.suspected', 'detector.failed']);
     expect(only(said, 'detector.suspected')[0]?.phi).toBeGreaterThanOrEqual(0);
   });
 
-  test.each(['unreachable', 'overflow'] as const)('that is %s proves nothing', (why) =>
+  test.each(['unreachable', 'overflow'] as const)('loss with the cause %s has no effect', (why) =>
     expect(watching(['n2']).hear({ type: 'wire.lost', peer: 'n2', why })).toEqual([]),
   );
 
-  test('to a node outside the view has no effect', () => {
+  test('refusal by a node outside the view has no effect', () => {
     for (const peer of ['n9', '__proto__', 'constructor']) {
       expect(watching(['n2']).hear({ type: 'wire.lost', peer, why: 'refused' })).toEqual([]);
     }
   });
 });
 
-describe('a node whose own loop stalled', () => {
-  test('does not suspect others for that time (Lifeguard)', () => {
+describe('a node whose event loop stalled', () => {
+  test('does not count the stall towards the suspicion of peers (Lifeguard)', () => {
     const play = watching(['n2', 'n3']);
     play.pass(200);
     play.stall(10_000);
@@ -212,7 +212,7 @@ describe('a node whose own loop stalled', () => {
     expect(said.filter(({ type }) => /suspected|failed/.test(type))).toEqual([]);
   });
 
-  test('still fails a peer that stays silent for T_hb of its own running time', () => {
+  test('still marks a peer as failed after T_hb of its own running time without a message', () => {
     const play = watching(['n2']);
     play.pass(600);
     play.stall(10_000);
@@ -221,8 +221,8 @@ describe('a node whose own loop stalled', () => {
   });
 });
 
-describe('a helper', () => {
-  test('probes the requested peer and reports its answer (SWIM 3.1)', () => {
+describe('the relay of an indirect probe', () => {
+  test('probes the target and forwards its acknowledgement (SWIM 3.1)', () => {
     const play = watching(['n2', 'n3']);
     const asked = play.hear(heard('n3', { type: 'detector.ask', peer: 'n2' }));
     const probe = { type: 'detector.probe', for: 'n3' } as const;
@@ -238,7 +238,7 @@ describe('a helper', () => {
     expect(watching(['n2']).hear(ask)).toEqual([]);
   });
 
-  test('answers a probe, and names the requester', () => {
+  test('receives an acknowledgement from the target that identifies the original requester', () => {
     const probe = heard('n2', { type: 'detector.probe', for: 'n3' } as const);
     expect(sent(watching(['n2']).hear(probe))).toEqual([
       { to: 'n2', message: { type: 'detector.alive', for: 'n3' } },
@@ -253,7 +253,7 @@ describe('a node’s own heartbeats', () => {
         one.message.type === 'detector.beat',
     );
 
-  test('start with the group, go to all every beatMs, and end with a stop', () => {
+  test('start when it joins a cluster, are multicast every beatMs, and end when it stops', () => {
     const play = watching([]);
     expect(play.pass(5000)).toEqual([]);
     expect(beats(play.hear({ type: 'genesis.formed', group: 'g' }))).toHaveLength(1);
@@ -264,7 +264,7 @@ describe('a node’s own heartbeats', () => {
     expect(play.pass(5000)).toEqual([]);
   });
 
-  test('contain the term, the leader and the state of the log', () => {
+  test('contain the term, the leader and the log position', () => {
     const play = watching([]);
     play.hear({ type: 'genesis.formed', group: 'g' });
     play.hear({ type: 'election.elected', leader: 'n2', term: 4 });
@@ -273,7 +273,7 @@ describe('a node’s own heartbeats', () => {
     expect(message).toEqual({ ...beat('s1'), term: 4, leader: 'n2', index: 8, commit: 7 });
   });
 
-  test('are sent at once after an election, because they end the other candidates’ waiting', () => {
+  test('are sent immediately when it wins an election, so that other candidates stop waiting', () => {
     const play = watching([]);
     play.hear({ type: 'genesis.formed', group: 'g' });
     play.pass(10);

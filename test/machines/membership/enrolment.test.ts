@@ -1,4 +1,7 @@
-/** Shows how a node gets into the replicated state and stays there. */
+/**
+ * Tests how a node registers in the replicated state, and how it registers again after being
+ * removed.
+ */
 import { describe, expect, test } from 'vitest';
 import { type EnrolmentInput, enrolmentMachine } from '../../../machines/membership/enrolment.ts';
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
@@ -50,7 +53,7 @@ const asks = {
 const play = () => new Play(enrolmentMachine, input);
 const rows = (...table: Row<typeof enrolmentMachine>[]) => prove(play, table);
 
-test('an observer requests nothing', () => {
+test('an observer does not request admission', () => {
   const observer = new Play(enrolmentMachine, { ...input, isObserver: true });
   observer.hear(elected('a', 1));
   expect(observer.pass(timing.retryMs * 3)).toEqual([]);
@@ -58,22 +61,22 @@ test('an observer requests nothing', () => {
 
 describe('a node', () => {
   rows(
-    { proves: 'asks to be admitted when there is a leader', when: elected('a', 1), says: [asks] },
+    { proves: 'requests admission when a leader is elected', when: elected('a', 1), says: [asks] },
     {
-      proves: 'asks again for as long as it is not admitted',
+      proves: 'repeats the request until it is admitted',
       given: [elected('a', 1)],
       when: timing.retryMs * 2,
       says: [asks, asks],
     },
     {
-      proves: 'asks again when nobody led for the moment',
+      proves: 'retries after a transient error because no leader is known',
       given: [elected('a', 1), answered(['no leader is known'], true)],
       when: timing.retryMs,
       says: [asks],
       state: 'asking',
     },
     {
-      proves: 'is not enrolled by an answer: only by the commit',
+      proves: 'is not enrolled by a successful response before the commit',
       given: [elected('a', 1)],
       when: answered([]),
       says: [],
@@ -87,67 +90,67 @@ describe('a node', () => {
       state: 'enrolled',
     },
     {
-      proves: 'is not enrolled by the description of another store of it',
+      proves: 'is not enrolled by an entry with its id but a different store',
       given: [elected('a', 1)],
       when: commits({ ...me, store: 'old' }),
       says: [],
       state: 'asking',
     },
     {
-      proves: 'is not enrolled by the description of another node',
+      proves: 'is not enrolled by the entry of another node',
       given: [elected('a', 1)],
       when: commits({ ...me, node: 'n2' }),
       says: [],
       state: 'asking',
     },
     {
-      proves: 'is enrolled by a snapshot that holds it, and asks nothing',
+      proves: 'is enrolled without a request by a snapshot that contains it',
       when: restored(me),
       says: [{ type: 'enrolment.enrolled' }],
       state: 'enrolled',
     },
     {
-      proves: 'asks no more once it is enrolled',
+      proves: 'sends no more requests once it is enrolled',
       given: [elected('a', 1), commits(me), elected('c', 2)],
       when: timing.retryMs * 3,
       says: [],
     },
     {
-      proves: 'is refused with all the reasons',
+      proves: 'reports all reasons when it is rejected',
       given: [elected('a', 1)],
       when: answered(['one', 'two']),
       says: [{ type: 'enrolment.refused', reason: 'one; two' }],
       state: 'refused',
     },
     {
-      proves: 'asks no more once it is refused',
+      proves: 'sends no more requests once it is rejected',
       given: [elected('a', 1), answered(['one'])],
       when: timing.retryMs * 3,
       says: [],
     },
     {
-      proves: 'minds no answer to another concern',
+      proves: 'ignores a response addressed to another machine',
       given: [elected('a', 1)],
       when: answered(['one'], false, 'electorate'),
       says: [],
       state: 'asking',
     },
     {
-      proves: 'asks anew when it was dismissed',
+      proves: 'requests admission again after it is dismissed',
       given: [restored(me)],
       when: dismissed('n1'),
       says: [asks],
       state: 'asking',
     },
     {
-      proves: 'is not dismissed with another',
+      proves: 'stays enrolled when another node is dismissed',
       given: [restored(me)],
       when: dismissed('n2'),
       says: [],
       state: 'enrolled',
     },
     {
-      proves: 'asks anew when a snapshot does not hold it any more',
+      proves: 'requests admission again if a snapshot no longer contains it',
       given: [restored(me)],
       when: restored(),
       says: [asks],

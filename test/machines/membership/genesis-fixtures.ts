@@ -1,4 +1,4 @@
-/** Inputs and messages for the tests of `genesis.ts`. */
+/** Inputs and messages for tests of the cluster bootstrap (`genesis.ts`). */
 import { type GenesisInput, genesisMachine } from '../../../machines/membership/genesis.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
@@ -66,7 +66,7 @@ export const propose = (of: Proposal) =>
 export const accept = (from: string, of: Ballot, store = `s${from}`) =>
   heard(from, { type: 'genesis.accept', district, store, ballot: of });
 
-/** The write requests for a ballot and for a group. */
+/** The expected storage write of a promise and, optionally, an accepted proposal. */
 export const notes = (promised: Ballot, accepted: Proposal | null = null) => ({
   type: 'storage.write',
   owner: 'genesis',

@@ -1,6 +1,6 @@
 /**
- * Shows when a group is founded (Lamport, "Paxos Made Simple", 2001, section 2.3), and what a node
- * knows of it that restarts or arrives late.
+ * Tests when a new cluster counts as chosen (Lamport, "Paxos Made Simple", 2001, section 2.3), and
+ * how a node that restarts or arrives late learns the result.
  */
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
@@ -29,27 +29,27 @@ const accepted = [settled, propose(ofA), written(1)];
 describe('a learner (section 2.3)', () => {
   rows(
     {
-      proves: 'counts, and joins when a majority has accepted one ballot, itself among them',
+      proves: 'joins the cluster when a majority, including itself, has accepted one ballot',
       given: accepted,
       when: accept('c', ofA.ballot),
       says: [joins(ofA.genesis, ['a', 'b', 'c'])],
       state: 'joining',
     },
     {
-      proves: 'has the group when that is written, and tells its first voters',
+      proves: 'reports the cluster and its initial voters once they are persisted',
       given: [...accepted, accept('c', ofA.ballot)],
       when: written(2),
       says: [{ type: 'genesis.formed', group: ofA.genesis, voters: ofA.voters }],
       state: 'formed',
     },
     {
-      proves: 'counts what it hears before it accepts itself',
+      proves: 'counts acceptances that it received before its own',
       given: [settled, accept('c', ofA.ballot), propose(ofA)],
       when: written(1),
       says: [{ message: { type: 'genesis.accept' } }, joins(ofA.genesis, ['a', 'b', 'c'])],
     },
     {
-      proves: 'does not count itself before its acceptance is on disk',
+      proves: 'does not count itself until its acceptance is persisted',
       given: [settled, propose(ofA)],
       when: accept('c', ofA.ballot),
       says: [],
@@ -63,21 +63,21 @@ describe('a learner (section 2.3)', () => {
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'does not count acceptances of another ballot',
+      proves: 'does not count acceptances of a different ballot',
       given: accepted,
       when: accept('c', ballot(2, 'c')),
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'does not count a voter that accepted with another store',
+      proves: 'does not count a voter that accepted with a different store',
       given: accepted,
       when: accept('c', ofA.ballot, 'new'),
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'holds no group founded before most of its voters have accepted it',
+      proves: 'does not join a cluster until a majority of its initial voters has accepted it',
       given: [
         settled,
         propose(proposal(ballot(1, 'a'), ['a', 'c', 'd'])),
@@ -90,19 +90,20 @@ describe('a learner (section 2.3)', () => {
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'that missed the count knows the voters of the group it accepted when it meets it',
+      proves:
+        'that missed the acceptances uses the voters of its accepted proposal when it discovers the cluster',
       given: accepted,
       when: sighted('c', ofA.genesis),
       says: [joins(ofA.genesis, ['a', 'b', 'c'])],
     },
     {
-      proves: 'that accepted another group joins the one that was founded, as a learner',
+      proves: 'that accepted a different proposal joins the chosen cluster as a non-voter',
       given: accepted,
       when: sighted('c', 'another'),
       says: [joins('another')],
     },
     {
-      proves: 'is moved by no ballot once it has a group',
+      proves: 'ignores all ballots once it has a cluster',
       given: [...accepted, accept('c', ofA.ballot), written(2), prepare(ballot(8, 'c'))],
       when: propose(proposal(ballot(8, 'c'), ['c'])),
       says: [],
@@ -111,7 +112,7 @@ describe('a learner (section 2.3)', () => {
   );
 });
 
-test('a node that restarts is in its former group, and takes part in no ballot', () => {
+test('a restarted node stays in its previous cluster, and does not take part in ballots', () => {
   const stored = { group: 'g', voters: [voter('a'), voter('b')] };
   const back = play({ stored });
   expect(takeAll(back, [sighted('c', 'another'), settled])).toEqual([
@@ -129,10 +130,15 @@ test.each([
   [7, 7],
   [8, 7],
   [500, 7],
-])('of %i founders %i are the first voters: an odd number, at most seven', (founders, count) => {
-  const nodes = Array.from({ length: founders }, (_, k) => voter(`n${String(k).padStart(3, '0')}`));
-  expect(firstVoters(nodes)).toEqual(nodes.slice(0, count));
-});
+])(
+  'a bootstrap with %i nodes has %i initial voters: an odd number, at most seven',
+  (founders, count) => {
+    const nodes = Array.from({ length: founders }, (_, k) =>
+      voter(`n${String(k).padStart(3, '0')}`),
+    );
+    expect(firstVoters(nodes)).toEqual(nodes.slice(0, count));
+  },
+);
 
 test('the context is plain JSON', () => {
   const node = play();

@@ -1,6 +1,7 @@
 /**
- * Runs the founding of a group in thousands of random orders, with lost and repeated messages,
- * crashes and arbitrary clocks. Two groups are never founded, and one always is in the end.
+ * Runs the cluster bootstrap in thousands of random interleavings, with lost and duplicated
+ * messages, crashes and arbitrary clocks. Checks that two clusters are never created (safety) and
+ * that one is eventually created (liveness).
  *
  * @module-tag long
  */
@@ -28,19 +29,19 @@ interface Letter {
 
 /** `GENESIS_SEEDS=50` runs fifty times as many seeds. */
 const MORE = Number(process.env['GENESIS_SEEDS'] ?? 1);
-/** The pending messages of each node. */
+/** Maximum number of messages in flight, per node. */
 const LETTERS_MAX = 4;
-/** Nodes take turns quickly, so that their ballots compete. */
+/** Short timeouts, so that proposers overlap and their ballots compete. */
 const hasty = { ...input.timing, discoveryMs: 80, retryMs: 120 };
 
-/** A district in which the seed determines everything that happens. */
+/** A simulated cluster bootstrap. The seed determines every event. */
 class Founding {
   readonly nodes: Node[];
   readonly #draw;
   readonly #expect: number;
   #letters: Letter[] = [];
   #isWild = true;
-  /** Every group that a node ever reported as its own. */
+  /** Every cluster that any node has reported as its own. */
   readonly groups = new Set<string>();
 
   constructor(seed: number, { count, expected }: { count: number; expected: number }) {
@@ -53,7 +54,7 @@ class Founding {
     for (const node of this.nodes) this.#hear(node, settled);
   }
 
-  /** The greatest round that any node knows. */
+  /** The highest ballot round that any node has seen. */
   get ballots(): number {
     return Math.max(...this.nodes.map(({ play }) => play.snapshot.context.heard));
   }
@@ -69,7 +70,9 @@ class Founding {
     else this.#start(node);
   }
 
-  /** All nodes run and reach each other until all have a group or the time is up. */
+  /**
+   * Stops fault injection and runs all nodes until each has a cluster or the time limit is reached.
+   */
   calm(): void {
     this.#isWild = false;
     for (const node of this.nodes) this.#start(node);
@@ -96,7 +99,8 @@ class Founding {
     const place = this.#draw.below(this.#letters.length);
     const letter = this.#letters[place] as Letter;
     const fate = this.#draw.next();
-    // A tenth of the messages is repeated later, and a fifth is lost.
+    // 10 % of the messages stay queued for another delivery, and 20 % of the deliveries are
+    // dropped.
     if (fate > 0.1) this.#letters.splice(place, 1);
     if (fate < 0.8) this.#hand(letter);
   }
@@ -125,12 +129,14 @@ class Founding {
     this.#hear(node, sighted(other.id, isFormed(other) ? group : ''));
   }
 
-  /** In this phase, nodes with a group do not announce it, so that ballots continue. */
+  /**
+   * During fault injection, nodes that have a cluster do not announce it, so that ballots continue.
+   */
   #greet(node: Node, other: Node): void {
     if (!isFormed(other)) this.#meet(node, other);
   }
 
-  /** After a crash, the first of the pending writes may still be on disk, in order. */
+  /** Crashes a node. A random prefix of its pending writes still reaches the disk. */
   #crash(node: Node): void {
     if (!node.isUp) return;
     const kept = this.#draw.below(node.writes.length + 1);
@@ -158,7 +164,7 @@ class Founding {
       const { message } = event;
       const others = this.nodes.filter(({ id }) => id !== node.id);
       this.#letters.push(...others.map(({ id: to }) => ({ from: node.id, to, message })));
-      // Messages that are pending for long are lost.
+      // The oldest messages are dropped when too many are in flight.
       if (this.#isWild) this.#letters = this.#letters.slice(-LETTERS_MAX * this.nodes.length);
     }
   }
@@ -171,7 +177,7 @@ test.each([
   { count: 5, expected: 5, seeds: 30 * MORE, steps: 700 },
   { count: 4, expected: 5, seeds: 30 * MORE, steps: 500 },
 ])(
-  'with $count nodes of $expected expected, two groups are never founded, and one is in the end',
+  'with $count of $expected expected nodes, exactly one cluster is eventually created',
   ({ count, expected, seeds, steps }) => {
     const early = { founded: 0, ballots: 0 };
     for (let seed = 1; seed <= seeds; seed += 1) {
@@ -184,14 +190,15 @@ test.each([
       expect(founding.groups.size, `seed ${seed}`).toBe(1);
       expect(founding.nodes.every(isFormed), `seed ${seed}`).toBe(true);
     }
-    // The orders are not so extreme that nothing is ever founded.
+    // Checks that the faults are mild enough for some runs to create a cluster during fault
+    // injection.
     expect(early.founded).toBeGreaterThan(seeds / 15);
     expect(early.ballots).toBeGreaterThan(3);
   },
   60_000 * MORE,
 );
 
-test('three nodes that each expect nobody else may found a group each', () => {
+test('three nodes that expect no peers may create separate clusters', () => {
   const sizes = Array.from({ length: 20 }, (_, k) => {
     const founding = new Founding(k + 1, { count: 3, expected: 1 });
     for (let step = 0; step < 250; step += 1) founding.step();

@@ -1,5 +1,6 @@
 /**
- * Shows how a node gets its group. The sections are those of Lamport, "Paxos Made Simple" (2001).
+ * Tests how a node creates or joins a cluster. Section numbers refer to Lamport, "Paxos Made
+ * Simple" (2001).
  */
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
@@ -27,56 +28,55 @@ const ours = ballot(1, 'b');
 const ofA = proposal(ballot(1, 'a'), ['a', 'b', 'c']);
 const { discoveryMs, retryMs } = timing;
 
-/**
- * The ballot of this node has a number, its own promise is on disk, and it has asked the others.
- */
+/** Node b has started a ballot, persisted its own promise and sent the prepare request. */
 const asking = [settled, sighted('c'), sighted('d'), discoveryMs, written(1)];
 
-describe('a node without a group', () => {
+describe('a node without a cluster', () => {
   rows(
     {
-      proves: 'promises nothing before it is sure that nobody else goes by its id',
+      proves: 'makes no promise until the check for a duplicate id has finished',
       given: [sighted('c', 'g')],
       when: prepare(ballot(1, 'a')),
       says: [],
       state: 'unsettled',
     },
     {
-      proves: 'begins no ballot before it has met a majority of the nodes expected',
+      proves: 'starts no ballot until it has discovered a majority of the expected nodes',
       given: [settled],
       when: discoveryMs * 9,
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'leaves it to the least id to propose',
+      proves: 'lets the node with the lowest id propose first',
       given: [settled, sighted('a'), sighted('c')],
       when: discoveryMs,
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'takes the turn of the one before it, when that does nothing for a window more',
+      proves:
+        'starts a ballot if the preceding node has not done so after one more discovery window',
       given: [settled, sighted('a'), sighted('c'), discoveryMs],
       when: discoveryMs,
       says: [notes(ours)],
     },
     {
-      proves: 'joins the group that it meets, as a learner',
+      proves: 'joins a cluster that it discovers, as a learner',
       given: [settled, sighted('a'), sighted('c')],
       when: sighted('a', 'there'),
       says: [joins('there')],
       state: 'joining',
     },
     {
-      proves: 'has that group when that is written, and not before',
+      proves: 'reports a discovered cluster only after persisting it',
       given: [settled, sighted('c', 'there'), { ...written(1), owner: 'election' }],
       when: written(1),
       says: [{ type: 'genesis.formed', group: 'there' }],
       state: 'formed',
     },
     {
-      proves: 'counts no observers',
+      proves: 'does not count observers',
       given: [settled, sighted('c', '', 'observer')],
       when: discoveryMs,
       says: [],
@@ -84,12 +84,12 @@ describe('a node without a group', () => {
     },
   );
 
-  test('that joined a group does not know its voters', () => {
+  test('does not report voters when it joins an existing cluster', () => {
     const said = takeAll(play(), [settled, sighted('c', 'g'), written(1)]);
     expect(only(said, 'genesis.formed')[0]).not.toHaveProperty('voters');
   });
 
-  test('that only observes takes part in no ballot, and joins', () => {
+  test('that is an observer ignores ballots but joins an existing cluster', () => {
     const observer = play({ isObserver: true, expect: 1 });
     expect(takeAll(observer, [settled, discoveryMs * 3])).toEqual([]);
     expect(take(observer, prepare(ballot(1, 'a')))).toEqual([]);
@@ -97,7 +97,7 @@ describe('a node without a group', () => {
     expect(take(observer, sighted('c', 'g'))).toMatchObject([joins('g')]);
   });
 
-  test('that is alone and expects nobody else founds a group of one', () => {
+  test('that is alone and expects no peers creates a single-node cluster', () => {
     const alone = play({ expect: 1 });
     const said = takeAll(alone, [settled, discoveryMs, written(1), written(2), written(3)]);
     expect(said).toEqual([
@@ -109,7 +109,7 @@ describe('a node without a group', () => {
     ]);
   });
 
-  test('does not wait for ever for nodes that have gone', () => {
+  test('does not wait indefinitely for nodes that have disappeared', () => {
     const node = play({ expect: 1 });
     const { told } = node;
     takeAll(node, [settled, sighted('a'), sighted('c')]);
@@ -128,48 +128,48 @@ describe('a node without a group', () => {
 describe('a proposer (section 2.2, phases 1a and 2a)', () => {
   rows(
     {
-      proves: 'numbers its ballot on disk before it says a word',
+      proves: 'persists its ballot number before sending any message',
       given: [sighted('c'), settled, sighted('d', '', 'joining')],
       when: discoveryMs,
       says: [notes(ours)],
       state: { groupless: 'promising' },
     },
     {
-      proves: 'begins at once when the last expected node can answer',
+      proves: 'starts a ballot as soon as the last expected node is able to respond',
       given: [sighted('c'), settled, sighted('d', '', 'joining')],
       when: sighted('d'),
       says: [notes(ours)],
       state: { groupless: 'promising' },
     },
     {
-      proves: 'leaves the beginning to an expected node with a smaller id',
+      proves: 'lets an expected node with a lower id start the first ballot',
       given: [sighted('c'), settled],
       when: sighted('a'),
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'does not begin at once again after a ballot of another node',
+      proves: 'does not start a ballot immediately after another node’s ballot',
       given: [sighted('c'), settled, prepare(ballot(1, 'd')), written(1)],
       when: sighted('d'),
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'asks everybody for promises when that is written',
+      proves: 'multicasts the prepare request once its ballot is persisted',
       given: asking.slice(0, -1),
       when: written(1),
       says: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
       state: { groupless: 'preparing' },
     },
     {
-      proves: 'asks again when it was not answered',
+      proves: 'repeats the prepare request if there is no response',
       given: asking,
       when: retryMs,
       says: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
     },
     {
-      proves: 'accepts its own proposal on disk, when everybody met has promised',
+      proves: 'persists its own acceptance when all discovered nodes have promised',
       given: [...asking, promise('c', ours)],
       when: promise('d', ours),
       says: [
@@ -181,26 +181,27 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       state: { groupless: 'accepting' },
     },
     {
-      proves: 'waits a little for the rest, then goes on with a majority: they alone vote first',
+      proves:
+        'proceeds with a majority after retryMs, and chooses the voters from the nodes that promised',
       given: [...asking, promise('c', ours)],
       when: retryMs,
       says: [{ puts: [{ value: { accepted: { voters: [voter('b')], quorum: 2 } } }] }],
     },
     {
-      proves: 'goes on with no less than a majority',
+      proves: 'does not proceed without a majority',
       given: asking,
       when: retryMs * 2,
       state: { groupless: 'preparing' },
     },
     {
-      proves: 'counts a promise of another ballot for nothing',
+      proves: 'does not count a promise for a different ballot',
       given: [...asking, promise('c', ballot(0, 'b'))],
       when: promise('d', ballot(1, 'a')),
       says: [],
       context: { promises: [voter('b')] },
     },
     {
-      proves: 'proposes when its own acceptance is written, and accepts as everybody does',
+      proves: 'multicasts the proposal and its own acceptance once the acceptance is persisted',
       given: [...asking, promise('c', ours), promise('d', ours)],
       when: written(2),
       says: [
@@ -210,7 +211,7 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       state: { groupless: 'proposing' },
     },
     {
-      proves: 'proposes again when it was not answered',
+      proves: 'repeats the proposal if there is no response',
       given: [...asking, promise('c', ours), promise('d', ours), written(2)],
       when: retryMs,
       says: [
@@ -219,7 +220,7 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       ],
     },
     {
-      proves: 'takes up what was accepted in the greatest ballot that any promise tells of',
+      proves: 'adopts the accepted value with the highest ballot among the promises',
       given: [
         ...asking,
         promise('c', ours, proposal(ballot(0, 'x'), ['x'])),
@@ -235,7 +236,8 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       ],
     },
     {
-      proves: 'takes up nothing that can never live: most of its voters have other stores now',
+      proves:
+        'does not adopt an accepted value if a majority of its voters now have different stores',
       given: [
         ...asking,
         promise('c', ours, proposal(ballot(0, 'y'), ['c', 'd', 'y']), 'new'),
@@ -252,26 +254,26 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       ],
     },
     {
-      proves: 'gives way to a greater ballot, and promises that',
+      proves: 'abandons its ballot and promises a higher one',
       given: [...asking, promise('c', ours)],
       when: prepare(ballot(2, 'a')),
       says: [notes(ballot(2, 'a'))],
     },
     {
-      proves: 'gives up when it hears that others promised a greater ballot',
+      proves: 'abandons its ballot when another node has promised a higher one',
       given: asking,
       when: promise('c', ballot(4, 'a')),
       says: [],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'numbers its next ballot above all that it heard of',
+      proves: 'chooses a next ballot that is higher than all ballots it has seen',
       given: [...asking, promise('c', ballot(4, 'a')), discoveryMs],
       when: discoveryMs,
       context: { promised: ballot(5, 'b') },
     },
     {
-      proves: 'that nobody answers looks again who is there, from the end of the line',
+      proves: 'that gets no response returns to discovery and takes the last turn',
       given: [...asking, retryMs * 3],
       when: retryMs,
       says: [],
@@ -284,80 +286,80 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
 describe('an acceptor (section 2.2, phases 1b and 2b)', () => {
   rows(
     {
-      proves: 'writes what it promises',
+      proves: 'persists its promise',
       given: [settled],
       when: prepare(ballot(1, 'a')),
       says: [notes(ballot(1, 'a'))],
       state: { groupless: 'promising' },
     },
     {
-      proves: 'says so when it is written',
+      proves: 'sends the promise once it is persisted',
       given: [settled, prepare(ballot(1, 'a'))],
       when: written(1),
       says: [sends(ALL, { type: 'genesis.promise', store: 'sb', ballot: ballot(1, 'a') })],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'does not take another’s write for its own',
+      proves: 'ignores the completion of another machine’s write',
       given: [settled, prepare(ballot(1, 'a'))],
       when: { ...written(1), owner: 'election' },
       says: [],
       state: { groupless: 'promising' },
     },
     {
-      proves: 'says no promise that a greater one has overtaken on its way to the disk',
+      proves: 'does not send a promise that a higher one superseded during the write',
       given: [settled, prepare(ballot(1, 'a')), prepare(ballot(1, 'c'))],
       when: written(1),
       says: [],
     },
     {
-      proves: 'promises again what it promised, when it is asked again',
+      proves: 'repeats its promise in response to a duplicate prepare request',
       given: [settled, prepare(ballot(1, 'a')), written(1)],
       when: prepare(ballot(1, 'a')),
       says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(1, 'a') })],
     },
     {
-      proves: 'answers a lesser ballot with the one it is bound to',
+      proves: 'responds to a lower ballot with the ballot that it has promised',
       given: [settled, prepare(ballot(2, 'a')), written(1)],
       when: prepare(ballot(1, 'c')),
       says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'a') })],
     },
     {
-      proves: 'tells with its promise what it accepted before',
+      proves: 'includes its previously accepted proposal in a promise',
       given: [settled, propose(ofA), written(1), prepare(ballot(2, 'c'))],
       when: written(2),
       says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c'), accepted: { ...ofA } })],
     },
     {
-      proves: 'accepts in the ballot that it promised: on disk first',
+      proves: 'persists its acceptance of the promised ballot before sending it',
       given: [settled, prepare(ballot(1, 'a')), written(1)],
       when: propose(ofA),
       says: [notes(ofA.ballot, ofA)],
       state: { groupless: 'accepting' },
     },
     {
-      proves: 'says so when that is written',
+      proves: 'sends the acceptance once it is persisted',
       given: [settled, propose(ofA)],
       when: written(1),
       says: [sends(ALL, { type: 'genesis.accept', store: 'sb', ballot: ofA.ballot })],
       state: { groupless: 'seeking' },
     },
     {
-      proves: 'accepts nothing of a lesser ballot than the one it promised',
+      proves: 'rejects a proposal with a lower ballot than it has promised',
       given: [settled, prepare(ballot(2, 'c')), written(1)],
       when: propose(ofA),
       says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c') })],
       context: { accepted: null },
     },
     {
-      proves: 'says again what it accepted, when it is proposed again',
+      proves: 'repeats its acceptance in response to a duplicate proposal',
       given: [settled, propose(ofA), written(1)],
       when: propose(ofA),
       says: [sends(ALL, { type: 'genesis.accept', ballot: ofA.ballot })],
     },
   );
 
-  test('that restarts is bound by the promises in its store', () => {
+  test('honours its persisted promise after a restart', () => {
     const back = play({ ballot: { promised: ballot(3, 'a'), accepted: ofA } });
     take(back, settled);
     expect(take(back, prepare(ballot(2, 'c')))).toMatchObject([

@@ -1,4 +1,4 @@
-/** Shows that of two nodes with one id, exactly one continues. */
+/** Tests that exactly one of two nodes with the same id continues to run. */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL, type Message, type Only } from '../../../protocol/cluster/event.ts';
@@ -6,7 +6,7 @@ import { lan } from '../../../protocol/district/timing.ts';
 import { heard, only, Play, sent, typesOf } from '../play.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
-describe('another node with the same id', () => {
+describe('with a duplicate node id,', () => {
   const doubleOf = (store: string) =>
     heard('n1', announce(9, { store, phase: 'joining', asks: true }));
   const joining = (store = 's1') => {
@@ -15,7 +15,7 @@ describe('another node with the same id', () => {
     return play;
   };
 
-  test('is challenged at its address; if it does not answer, the node may join', () => {
+  test('a joining node challenges the other node at its address, and joins if there is no response', () => {
     const play = joining();
     expect(sent(play.hear(doubleOf('s9')))).toMatchObject([
       { to: address(9), message: { type: 'membership.challenge', reply: address(1) } },
@@ -23,7 +23,7 @@ describe('another node with the same id', () => {
     expect(typesOf(play.pass(500))).toContain('membership.settled');
   });
 
-  test('that answers makes the joining node a duplicate, which takes no part', () => {
+  test('a joining node becomes an inactive duplicate if the other node responds', () => {
     const play = joining();
     play.hear(doubleOf('s9'));
     const present = { type: 'membership.present', store: 's9' } as const;
@@ -35,13 +35,13 @@ describe('another node with the same id', () => {
     expect(play.value).toBe('duplicate');
   });
 
-  test('is recognised only by answers under that id', () => {
+  test('a joining node ignores challenge responses from a different id', () => {
     const play = joining();
     play.hear(heard('n7', { type: 'membership.present', store: 's7' }));
     expect(typesOf(play.pass(500))).toContain('membership.settled');
   });
 
-  test('gets an answer from a settled member, at the address in the challenge', () => {
+  test('a settled member responds to a challenge at the address given in the challenge', () => {
     const play = memberOf();
     const challenge = {
       type: 'membership.challenge',
@@ -57,15 +57,15 @@ describe('another node with the same id', () => {
   });
 
   test.each<{ who: string; later: number; phase: 'joining' | 'member'; isChallenged: boolean }>([
-    { who: 'a later incarnation that is a member', later: 1, phase: 'member', isChallenged: true },
+    { who: 'a newer incarnation that is a member', later: 1, phase: 'member', isChallenged: true },
     {
-      who: 'a later incarnation that is still joining',
+      who: 'a newer incarnation that is still joining',
       later: 1,
       phase: 'joining',
       isChallenged: false,
     },
     {
-      who: 'an earlier incarnation that has not noticed',
+      who: 'an older incarnation that is unaware of the duplicate',
       later: -1,
       phase: 'member',
       isChallenged: false,
@@ -83,7 +83,7 @@ describe('another node with the same id', () => {
       {
         type: 'membership.duplicate',
         reason:
-          'another node with the id n1 answers (its store is s9); give each host an id and a store of its own',
+          'another node with the id n1 is running (its store is s9); give each host its own id and its own store',
       },
     ]);
     expect(play.value).toBe('duplicate');
@@ -92,7 +92,7 @@ describe('another node with the same id', () => {
   const BOUND_MS = lan().heartbeatTimeoutMs;
   const HOUR_MS = 3_600_000;
   const beat = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 } as const;
-  /** Lets time pass in which a peer sends heartbeats. */
+  /** Advances the clock while a peer sends heartbeats. */
   const passWithPeer = (play: ReturnType<typeof memberOf>, ms: number) => {
     for (let passedMs = 0; passedMs < ms; passedMs += BOUND_MS / 2) {
       play.pass(Math.min(BOUND_MS / 2, ms - passedMs));
@@ -101,12 +101,12 @@ describe('another node with the same id', () => {
   };
   test.each([
     { theirs: 'an hour', presentMs: HOUR_MS, ledMs: 0, ends: true },
-    { theirs: 'no time', presentMs: undefined, ledMs: 0, ends: false },
+    { theirs: 'an unspecified time', presentMs: undefined, ledMs: 0, ends: false },
     { theirs: 'an hour', presentMs: HOUR_MS, ledMs: HOUR_MS, ends: false },
-    { theirs: 'as long as a short silence', presentMs: BOUND_MS, ledMs: 0, ends: false },
-    { theirs: 'longer than a short silence', presentMs: BOUND_MS + 1, ledMs: 0, ends: true },
+    { theirs: 'exactly the heartbeat timeout', presentMs: BOUND_MS, ledMs: 0, ends: false },
+    { theirs: 'just over the heartbeat timeout', presentMs: BOUND_MS + 1, ledMs: 0, ends: true },
   ])(
-    'that has had a leader for $theirs, and this one for $ledMs ms, ends this one: $ends',
+    'a node with a leader for $ledMs ms stops if the challenger has had one for $theirs: $ends',
     ({ presentMs, ledMs, ends }) => {
       const play = memberOf();
       play.hear(heard('n2', announce(2)));
@@ -126,10 +126,10 @@ describe('another node with the same id', () => {
   );
 
   test.each([
-    ['it has lost its leader', { type: 'election.lost', term: 1, reason: '' }],
-    ['its host stood still', { type: 'clock.jumped', byMs: 9_000 }],
-    ['it has lost its last peer', { type: 'detector.failed', peer: 'n2', reason: '' }],
-  ] as const)('counts as present longer after %s', (_, silence) => {
+    ['losing its leader', { type: 'election.lost', term: 1, reason: '' }],
+    ['a pause of its host', { type: 'clock.jumped', byMs: 9_000 }],
+    ['losing its last peer', { type: 'detector.failed', peer: 'n2', reason: '' }],
+  ] as const)('a node yields to an established challenger after %s', (_, silence) => {
     const play = memberOf();
     play.hear(heard('n2', announce(2)));
     play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
@@ -146,33 +146,36 @@ describe('another node with the same id', () => {
       {
         type: 'membership.duplicate',
         reason:
-          'another node with the id n1 was here first (its store is a copy of the one here); give each host an id and a store of its own',
+          'another node with the id n1 joined first (its store is a copy of the local store); give each host its own id and its own store',
       },
     ]);
   });
 
   test.each([
-    ['first hears the other', []],
-    ['first hears a peer', [beat]],
-  ])('a member whose process stood still and that %s claims no earlier time', (_, before) => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
-    play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
-    passWithPeer(play, HOUR_MS);
-    const rival = { ...heard('n1', announce(9, { store: 's9' })), incarnation: 2 };
-    expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: HOUR_MS } }]);
-    play.pass(BOUND_MS + 1);
-    for (const message of before) play.hear(heard('n2', message));
-    expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: 0 } }]);
-  });
+    ['the other node', []],
+    ['a peer', [beat]],
+  ])(
+    'a paused member resets its presence time if the first message after the pause is from %s',
+    (_, before) => {
+      const play = memberOf();
+      play.hear(heard('n2', announce(2)));
+      play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
+      passWithPeer(play, HOUR_MS);
+      const rival = { ...heard('n1', announce(9, { store: 's9' })), incarnation: 2 };
+      expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: HOUR_MS } }]);
+      play.pass(BOUND_MS + 1);
+      for (const message of before) play.hear(heard('n2', message));
+      expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: 0 } }]);
+    },
+  );
 
   test.each([0, 10, 100, 249, 260, 499, 501, 700])(
-    'starts %d ms later: exactly one of the two continues',
+    'exactly one of two nodes that start %d ms apart continues',
     (laterMs) => {
       for (const pair of [
         [{ store: 's1' }, { store: 's9' }],
         [{ store: 's9' }, { store: 's1' }],
-        // A copy of a disk has its store too.
+        // A cloned disk has the same store id.
         [{ incarnation: 1 }, { incarnation: 2 }],
         [{ incarnation: 2 }, { incarnation: 1 }],
       ]) {
@@ -195,7 +198,7 @@ describe('another node with the same id', () => {
   );
 });
 
-/** Delivers all messages between the two nodes at once. */
+/** Immediately delivers all messages between the two nodes. */
 const carry = (
   plays: readonly Play<typeof membershipMachine>[],
   from: number,

@@ -1,4 +1,4 @@
-/** Inputs and announcements for the tests of `membership.ts`. */
+/** Inputs and announcements for tests of `membership.ts`. */
 import {
   type MembershipInput,
   membershipMachine,
@@ -39,7 +39,7 @@ export const announce = (
   ...rest,
 });
 
-/** A node that has joined and has a group. */
+/** Starts a node that has settled and belongs to a cluster. */
 export const memberOf = (rest: Partial<MembershipInput> = {}) => {
   const play = new Play(membershipMachine, inputOf(rest));
   play.hear({ type: 'wire.opened', ...address(1) });

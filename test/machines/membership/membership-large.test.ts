@@ -1,6 +1,6 @@
 /**
- * Shows how membership works in a large district: how rarely nodes announce themselves, who
- * answers, and how views that differ from the leader's are repaired.
+ * Tests membership in a large district: the announcement rate, which nodes respond to
+ * announcements, and the repair of views that differ from the leader's.
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
@@ -17,7 +17,10 @@ import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 type Playing = ReturnType<typeof memberOf>;
 
-/** A member that has met n2 to n`count` and follows n2. */
+/**
+ * Starts a member whose view contains the other nodes of a cluster of size `count`. The default
+ * leader is n2.
+ */
 const among = (count: number, leader = 'n2') => {
   const play = memberOf();
   for (let k = 2; k <= count; k += 1) play.hear(heard(`n${k}`, announce(k)));
@@ -25,7 +28,7 @@ const among = (count: number, leader = 'n2') => {
   return play;
 };
 
-/** The leader's heartbeat, when these nodes are in its view. */
+/** Creates a leader heartbeat with the checksum of the given view. */
 const beatOf = (leader: string, view: readonly string[]) =>
   heard(leader, {
     type: 'detector.beat',
@@ -44,7 +47,7 @@ const viewOf = (play: Playing) => play.snapshot.context.view.map(([peer]) => pee
 const announcements = (said: ReturnType<Play<never>['pass']>) =>
   sent(said).filter(({ message }) => message.type === 'membership.announce');
 
-/** The leader's answer about one part of its view. */
+/** Creates the leader's response with the part of its view that `id` belongs to. */
 const shown = (id: string, members: readonly string[], incarnation = 1) =>
   heard('n2', {
     type: 'membership.view',
@@ -58,7 +61,7 @@ describe('a joining node', () => {
   test.each([
     [31, 2],
     [32, 1],
-  ])('that receives %i announcements sends %i of its own before it has settled', (count, times) => {
+  ])('that receives %i announcements sends %i of its own before it settles', (count, times) => {
     const play = new Play(membershipMachine, inputOf());
     const first = play.hear({ type: 'wire.opened', ...address(1) });
     for (let k = 2; k < 2 + count; k += 1) {
@@ -70,18 +73,18 @@ describe('a joining node', () => {
   });
 });
 
-describe('the larger the view,', () => {
-  test('the less often a member announces itself', () => {
+describe('as the view grows,', () => {
+  test('a member announces itself less often', () => {
     const counts = [4, 16, 100].map((count) => {
       const play = among(count);
       play.pass(1_000);
       return announcements(play.pass(600_000)).length;
     });
-    // The first wait began when the view was smaller.
+    // The first interval started while the view was still smaller.
     expect(counts).toEqual([120, 30, 5]);
   });
 
-  test('the longer a node waits before it answers, so that one answer serves many', () => {
+  test('a node delays its response longer, so that one response serves many requests', () => {
     const play = among(ALL_TO_ALL_MAX);
     play.hear(heard('n3', announce(3, { asks: true })));
     expect(announcements(play.pass(50))).toHaveLength(1);
@@ -96,7 +99,7 @@ describe('the larger the view,', () => {
 describe('in a large view', () => {
   const asks = heard('n30', announce(30, { asks: true, phase: 'joining' }));
 
-  test('only the leader answers a newcomer', () => {
+  test('only the leader responds to a joining node', () => {
     const [ordinary, leader] = [among(20), among(20, 'n1')];
     leader.pass(1_000);
     for (const play of [ordinary, leader]) play.hear(asks);
@@ -104,19 +107,19 @@ describe('in a large view', () => {
     expect(announcements(leader.pass(1_000))).toMatchObject([{ to: ALL }]);
   });
 
-  test('all nodes answer an observer', () => {
+  test('all nodes respond to an observer', () => {
     const play = among(20);
     play.hear(heard('status', announce(30, { asks: true, phase: 'observer' })));
     expect(announcements(play.pass(1_000))).toHaveLength(1);
   });
 
-  test('a new leader announces itself, because earlier newcomers got no answer', () => {
+  test('a new leader announces itself, because nodes that joined earlier got no response', () => {
     const play = among(20);
     play.hear({ type: 'election.elected', leader: 'n1', term: 2 });
     expect(announcements(play.pass(1_000))).toHaveLength(1);
   });
 
-  test('a node that receives its own obituary announces itself', () => {
+  test('a node that receives its own dead notice announces itself', () => {
     const play = among(20);
     const obituary = (peerIncarnation: number) =>
       heard('n5', {
@@ -133,7 +136,7 @@ describe('in a large view', () => {
 });
 
 describe('a view that differs from the leader’s', () => {
-  /** Lets the leader send heartbeats for a while. */
+  /** Advances the clock while the leader sends heartbeats, and returns the emitted events. */
   const beating = (play: Playing, view: readonly string[], ms = 2_000) => {
     const first = play.told.length;
     for (let passed = 0; passed < ms; passed += 320) {
@@ -144,11 +147,11 @@ describe('a view that differs from the leader’s', () => {
   };
   const all = ['n1', ...named(3, 20)];
 
-  test('is recognised correctly: each side counts the other node and not itself', () => {
+  test('only in that each node omits itself is treated as equal', () => {
     expect(beating(among(20), all)).toEqual([]);
   });
 
-  test('for a short time is ignored; after a longer time it is compared part by part', () => {
+  test('is ignored at first, and compared part by part if the difference persists', () => {
     const play = among(20);
     play.hear(beatOf('n2', [...all, 'n21']));
     play.pass(500);
@@ -161,7 +164,7 @@ describe('a view that differs from the leader’s', () => {
     });
   });
 
-  test('is answered by the leader with the parts that differ, at the given address', () => {
+  test('makes the leader send the differing parts to the reply address', () => {
     const leader = among(20, 'n1');
     const theirs = named(1, 19).map((id) => entryOf(id, 1));
     const compare = (prints: number[]) =>
@@ -181,7 +184,7 @@ describe('a view that differs from the leader’s', () => {
     expect(among(20).hear(ask)).toEqual([]);
   });
 
-  test('gets the nodes that only the leader has', () => {
+  test('is extended with the nodes that only the leader has', () => {
     const play = among(20);
     const said = play.hear(shown('n21', ['n1', ...named(2, 21)]));
     expect(only(said, 'membership.joined')).toMatchObject([
@@ -191,7 +194,7 @@ describe('a view that differs from the leader’s', () => {
     expect(beating(play, [...all, 'n21'])).toEqual([]);
   });
 
-  test('gets later incarnations, and never earlier ones', () => {
+  test('is updated with newer incarnations, but never with older ones', () => {
     const play = among(20);
     const newer = play.hear(shown('n20', named(1, 20), 2));
     expect(newer).toContainEqual(
@@ -203,14 +206,14 @@ describe('a view that differs from the leader’s', () => {
     expect(typesOf(play.hear(shown('n20', named(1, 20), 1)))).toEqual([]);
   });
 
-  test('keeps nodes that the leader lacks until they are known to have failed', () => {
+  test('retains nodes that the leader lacks until they are known to have failed', () => {
     const play = among(20);
     const said = play.hear(shown('n20', named(1, 19)));
     expect(only(said, 'membership.doubted')).toEqual([{ type: 'membership.doubted', peer: 'n20' }]);
     expect(viewOf(play)).toContain('n20');
   });
 
-  test('makes the node announce itself if it is the missing one', () => {
+  test('makes the node announce itself if the leader’s view lacks it', () => {
     const play = among(20);
     play.hear(shown('n1', named(1, 20)));
     expect(announcements(play.pass(1_000))).toEqual([]);
@@ -218,7 +221,7 @@ describe('a view that differs from the leader’s', () => {
     expect(announcements(play.pass(1_000))).toHaveLength(1);
   });
 
-  test('is changed by nobody but the leader', () => {
+  test('is repaired only from the leader’s messages', () => {
     const play = among(20);
     expect(play.hear({ ...shown('n21', named(1, 21)), from: 'n5' })).toEqual([]);
     expect(play.hear(beatOf('n5', []))).toEqual([]);

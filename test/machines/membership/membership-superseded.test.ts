@@ -1,7 +1,7 @@
 /**
- * Shows what a node does when others know a later incarnation of it: it checks that no other node
- * has its id, then restarts with a higher number. This happens when its disk was lost while its
- * host's clock was set back.
+ * Tests how a node reacts when others know a newer incarnation of it: it checks that no other node
+ * has its id, and then restarts with a higher incarnation. This happens when a node loses its disk
+ * and its host's clock is set back.
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
@@ -13,7 +13,9 @@ import {
 import { heard, only, Play, sent, typesOf } from '../play.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
-/** The reports concern the first incarnation of this node. */
+/**
+ * Creates a peer's report that it knows incarnation `known` of n1, in response to incarnation 1.
+ */
 const life = (known: number, rest: Partial<Only<Message, 'membership.life'>> = {}) =>
   heard('n2', {
     type: 'membership.life',
@@ -33,12 +35,12 @@ const joining = (rest: Parameters<typeof inputOf>[0] = {}) => {
 
 const witnesses = [
   ['a peer', life(7)],
-  ['its lamp driver', { type: 'lamps.outlived', by: 7 } as const],
+  ['the lamp driver', { type: 'lamps.outlived', by: 7 } as const],
   ['the log', { type: 'holder.outlived', by: 7 } as const],
 ] as const;
 
-describe.each(witnesses)('a node of which %s knows a later incarnation', (_, told) => {
-  test('while joining, waits for an answer of another node with its id, then restarts', () => {
+describe.each(witnesses)('when %s knows a newer incarnation,', (_, told) => {
+  test('a joining node waits for a response from another node with its id, and then restarts', () => {
     const play = joining();
     expect(play.hear(told)).toEqual([]);
     const said = play.pass(LISTENS_MS - 1);
@@ -47,7 +49,7 @@ describe.each(witnesses)('a node of which %s knows a later incarnation', (_, tol
     expect(play.pass(60_000)).toEqual([]);
   });
 
-  test('after it has joined, asks all nodes whether another one has its id, and then restarts', () => {
+  test('a member checks by multicast whether another node has its id, and then restarts', () => {
     const play = memberOf();
     const asked = sent(play.hear(told));
     expect(asked).toMatchObject([
@@ -57,15 +59,15 @@ describe.each(witnesses)('a node of which %s knows a later incarnation', (_, tol
     expect(play.pass(1)).toEqual([{ type: 'membership.outlived', by: 7 }]);
   });
 
-  test('still meets other nodes in the meantime', () => {
+  test('the node still adds peers to its view while it waits', () => {
     const play = memberOf();
     play.hear(told);
     expect(typesOf(play.hear(heard('n3', announce(3))))).toContain('membership.joined');
   });
 });
 
-describe('a node with a running copy:', () => {
-  test('an answer of the copy while the node joins makes the node a duplicate', () => {
+describe('when a copy of the node is running,', () => {
+  test('a joining node becomes a duplicate if the copy responds', () => {
     const play = joining();
     play.hear(life(7));
     play.hear(heard('n1', announce(9), 7));
@@ -74,7 +76,7 @@ describe('a node with a running copy:', () => {
     expect(play.pass(60_000)).toEqual([]);
   });
 
-  test('a copy with a later incarnation that answers makes the node a duplicate', () => {
+  test('a member becomes a duplicate if a copy with a newer incarnation responds', () => {
     const play = memberOf();
     play.hear(life(7));
     const said = play.hear(heard('n1', announce(9), 7));
@@ -84,7 +86,7 @@ describe('a node with a running copy:', () => {
     expect(only(play.pass(60_000), 'membership.outlived')).toEqual([]);
   });
 
-  test('a copy with an earlier incarnation gets an answer, and may find itself superseded', () => {
+  test('a member responds to a copy with an older incarnation, and can still be superseded itself', () => {
     const play = memberOf({ incarnation: 5 });
     play.hear(life(7, { announced: 5 }));
     const said = play.hear(heard('n1', announce(9), 4));
@@ -92,27 +94,27 @@ describe('a node with a running copy:', () => {
     expect(only(play.pass(LISTENS_MS), 'membership.outlived')).toHaveLength(1);
   });
 
-  test('of two members with the same incarnation, only the one with the greater store challenges', () => {
+  test('only the member with the greater store id challenges if both have the same incarnation', () => {
     const [greater, lesser] = [memberOf({ store: 's8' }), memberOf({ store: 's2' })];
     const challenges = (play: typeof greater, k: number) =>
       sent(play.hear(heard('n1', announce(k)))).length;
     expect([challenges(greater, 2), challenges(lesser, 8)]).toEqual([1, 0]);
   });
 
-  test(`who has begun anew ${INCARNATION_BUMPS_MAX} times takes itself for the duplicate: it ends`, () => {
+  test(`a node that has restarted ${INCARNATION_BUMPS_MAX} times declares itself a duplicate and stops`, () => {
     const play = joining({ outbids: INCARNATION_BUMPS_MAX });
     play.hear(life(7));
     expect(play.pass(LISTENS_MS).filter(({ type }) => type !== 'wire.send')).toEqual([
       {
         type: 'membership.duplicate',
-        reason: expect.stringContaining('goes on to begin later lives (7)'),
+        reason: expect.stringContaining('keeps raising the incarnation (now 7)'),
       },
     ]);
     expect(play.value).toBe('duplicate');
   });
 });
 
-describe('not every report of a later incarnation counts:', () => {
+describe('reports of a newer incarnation are validated:', () => {
   const heeds = (told: Parameters<ReturnType<typeof joining>['hear']>[0], rest = {}) => {
     const play = joining(rest);
     play.hear(told);
@@ -120,23 +122,23 @@ describe('not every report of a later incarnation counts:', () => {
   };
 
   test.each([
-    ['about this incarnation and a later one', life(7), true],
-    ['as an answer to another incarnation', life(7, { announced: 3 }), false],
-    ['of another node', life(7, { peer: 'n5' }), false],
-    ['of another district', life(7, { district: 'village' }), false],
-    ['of an earlier incarnation', life(0), false],
-    ['as far ahead as a clock can be wrong', life(1 + INCARNATION_STEP_MAX), true],
-    ['farther ahead than any clock', life(2 + INCARNATION_STEP_MAX), false],
-    ['with the greatest possible number', life(Number.MAX_SAFE_INTEGER), false],
-  ])('one %s: %s', (_, told, expected) => {
+    ['that supersedes the current incarnation is accepted', life(7), true],
+    ['in response to a different incarnation is ignored', life(7, { announced: 3 }), false],
+    ['about another node is ignored', life(7, { peer: 'n5' }), false],
+    ['from another district is ignored', life(7, { district: 'village' }), false],
+    ['of an older incarnation is ignored', life(0), false],
+    ['within the maximum plausible clock error is accepted', life(1 + INCARNATION_STEP_MAX), true],
+    ['beyond the maximum plausible clock error is ignored', life(2 + INCARNATION_STEP_MAX), false],
+    ['with the largest safe integer is ignored', life(Number.MAX_SAFE_INTEGER), false],
+  ])('a report %s: %s', (_, told, expected) => {
     expect(heeds(told)).toBe(expected);
   });
 
-  test('an observer ignores such reports', () => {
+  test('an observer ignores all reports', () => {
     expect(heeds(life(7), { isObserver: true })).toBe(false);
   });
 
-  test('a report that is not believed is logged once, with its sender and the distance', () => {
+  test('an implausible report is logged once, with its sender and both incarnations', () => {
     const play = memberOf();
     const said = play.hear(life(Number.MAX_SAFE_INTEGER));
     expect(only(said, 'membership.refused')).toEqual([
@@ -144,44 +146,44 @@ describe('not every report of a later incarnation counts:', () => {
         type: 'membership.refused',
         peer: 'n2',
         reason:
-          'n2 claims the life 9007199254740991 of n1, farther ahead of 1 than any clock: not believed',
+          'n2 reports incarnation 9007199254740991 of n1, which is implausibly far ahead of the current incarnation 1; ignored',
       },
     ]);
     expect(play.hear(life(Number.MAX_SAFE_INTEGER))).toEqual([]);
     expect(play.value).toEqual({ member: 'settled' });
   });
 
-  test('the node restarts above the highest of several reports', () => {
+  test('the node restarts above the highest of several reported incarnations', () => {
     const play = joining();
     for (const known of [4, 9, 6]) play.hear(life(known));
     expect(only(play.pass(LISTENS_MS), 'membership.outlived')).toMatchObject([{ by: 9 }]);
   });
 });
 
-describe('a node that announces an earlier incarnation than the known one', () => {
+describe('a node that announces an outdated incarnation', () => {
   const goodbye = { type: 'membership.goodbye', district: 'town', why: 'goodbye' } as const;
   const answer = (announced: number) => ({
     to: address(3),
     message: { type: 'membership.life', district: 'town', peer: 'n2', announced, known: 7 },
   });
 
-  test('is told at its address while the later one is in the view', () => {
+  test('is notified at its address while the newer incarnation is in the view', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2), 7));
     expect(sent(play.hear(heard('n2', announce(3), 6)))).toEqual([answer(6)]);
     expect(sent(play.hear(heard('n2', announce(3, { phase: 'joining' }), 2)))).toEqual([answer(2)]);
   });
 
-  test('is told after the later one has said goodbye, because that is remembered', () => {
+  test('is still notified after the newer incarnation has left gracefully', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2), 7));
     play.hear(heard('n2', goodbye, 7));
     expect(sent(play.hear(heard('n2', announce(3), 6)))).toEqual([answer(6)]);
-    // A message that the goodbye has overtaken is ignored.
+    // An announcement that arrives after the same incarnation's leave message is ignored.
     expect(sent(play.hear(heard('n2', announce(2), 7)))).toEqual([]);
   });
 
-  test('is told by the leader alone in a large view', () => {
+  test('is notified only by the leader in a large view', () => {
     const tells = (leader: string) => {
       const play = memberOf();
       for (let k = 3; k < 30; k += 1) play.hear(heard(`n${k}`, announce(k)));

@@ -1,6 +1,6 @@
 /**
- * Shows which nodes enter the view and which leave it. (Views and incarnations as in SWIM, DSN
- * 2002, section 4.2.)
+ * Tests which nodes enter and leave the membership view. Views and incarnations follow SWIM (DSN
+ * 2002, section 4.2).
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
@@ -12,8 +12,8 @@ import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 const viewOf = (play: ReturnType<typeof memberOf>) =>
   Object.fromEntries(play.snapshot.context.view);
 
-describe('a node joins', () => {
-  test('without other configuration: it asks all, listens, and is settled', () => {
+describe('a new node', () => {
+  test('joins without seed addresses: it multicasts a request, waits for responses and settles', () => {
     const play = new Play(membershipMachine, inputOf());
     expect(typesOf(play.pass(10_000))).toEqual([]);
     const asked = sent(play.hear({ type: 'wire.opened', ...address(1) }));
@@ -29,20 +29,20 @@ describe('a node joins', () => {
     expect(play.value).toEqual({ member: 'settled' });
   });
 
-  test('and announces itself every announceMs', () => {
+  test('announces itself every announceMs after joining', () => {
     const play = memberOf();
     expect(typesOf(play.pass(15_000))).toEqual(Array(3).fill('membership.announce'));
   });
 
-  test('and answers newcomers', () => {
+  test('responds to other new nodes after joining', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2, { asks: true })));
     expect(sent(play.pass(50))).toMatchObject([{ message: { asks: false, phase: 'member' } }]);
   });
 });
 
-describe('a peer enters the view', () => {
-  test('when its announcement names the same district, contract and group', () => {
+describe('a peer', () => {
+  test('enters the view when it announces the same district, configuration and cluster', () => {
     const play = memberOf();
     const said = play.hear(heard('n2', announce(2)));
     expect(typesOf(said)).toEqual(['membership.sighted', 'membership.joined']);
@@ -53,24 +53,34 @@ describe('a peer enters the view', () => {
   });
 
   test.each([
-    ['another group; it is only reported', { group: 'h' }, {}, ['membership.sighted']],
-    ['no group yet; it is only reported', { group: '' }, {}, ['membership.sighted']],
-    ['not joined yet; it is only reported', {}, { phase: 'joining' }, ['membership.sighted']],
     [
-      'the role of an observer; it is only reported',
+      'belongs to another cluster, but is reported as sighted',
+      { group: 'h' },
+      {},
+      ['membership.sighted'],
+    ],
+    ['has no cluster yet, but is reported as sighted', { group: '' }, {}, ['membership.sighted']],
+    [
+      'is still joining, but is reported as sighted',
+      {},
+      { phase: 'joining' },
+      ['membership.sighted'],
+    ],
+    [
+      'is an observer, but is reported as sighted',
       {},
       { phase: 'observer' },
       ['membership.sighted'],
     ],
-    ['another district; it is not even reported', {}, { district: 'village' }, []],
-  ] as const)('not when it has %s', (_, header, rest, expected) => {
+    ['belongs to another district, and is not reported', {}, { district: 'village' }, []],
+  ] as const)('does not enter the view if it %s', (_, header, rest, expected) => {
     const play = memberOf();
     const said = play.hear({ ...heard('n2', announce(2, rest)), ...header });
     expect(typesOf(said)).toEqual(expected);
     expect(viewOf(play)).toEqual({});
   });
 
-  test('an older incarnation replaces neither a newer one nor its address (SWIM 4.2)', () => {
+  test('keeps its incarnation and address when an older incarnation announces itself (SWIM 4.2)', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2), 7));
     const said = play.hear(heard('n2', announce(3, { store: 's2' }), 6));
@@ -78,7 +88,7 @@ describe('a peer enters the view', () => {
     expect(viewOf(play)['n2']).toMatchObject({ incarnation: 7, ...address(2) });
   });
 
-  test('a newer incarnation replaces the older one, which leaves as restarted', () => {
+  test('is replaced by its newer incarnation, and the older one leaves as restarted', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2), 7));
     const said = play.hear(heard('n2', announce(3), 8));
@@ -86,17 +96,20 @@ describe('a peer enters the view', () => {
     expect(only(said, 'membership.joined')).toMatchObject([{ peerIncarnation: 8 }]);
   });
 
-  test.each(['__proto__', 'constructor', 'toString'])('even if its id is %s', (id) => {
-    const play = memberOf();
-    play.hear(heard(id, announce(2)));
-    expect(Object.keys(viewOf(play))).toEqual([id]);
-    const said = play.hear({ type: 'detector.failed', peer: id, reason: 'silent' });
-    expect(only(said, 'membership.left')).toHaveLength(1);
-  });
+  test.each(['__proto__', 'constructor', 'toString'])(
+    'can enter and leave the view even if its id is %s',
+    (id) => {
+      const play = memberOf();
+      play.hear(heard(id, announce(2)));
+      expect(Object.keys(viewOf(play))).toEqual([id]);
+      const said = play.hear({ type: 'detector.failed', peer: id, reason: 'silent' });
+      expect(only(said, 'membership.left')).toHaveLength(1);
+    },
+  );
 });
 
 describe('a peer leaves the view', () => {
-  test('with its goodbye, at once', () => {
+  test('immediately when it sends a leave message', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2)));
     const goodbye = { type: 'membership.goodbye', district: 'town', why: 'goodbye' } as const;
@@ -108,7 +121,7 @@ describe('a peer leaves the view', () => {
     expect(play.hear(heard('n2', goodbye))).toEqual([]);
   });
 
-  test('and is not brought back by an earlier message that its goodbye has overtaken', () => {
+  test('and is not added again by an announcement that arrives after its leave message', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2)));
     play.hear(heard('n2', { type: 'membership.goodbye', district: 'town', why: 'goodbye' }));
@@ -120,7 +133,7 @@ describe('a peer leaves the view', () => {
     ]);
   });
 
-  test('when the detector fails it', () => {
+  test('when the failure detector marks it as failed', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2)));
     expect(play.hear({ type: 'detector.failed', peer: 'n2', reason: 'silent' })).toMatchObject([
@@ -130,18 +143,18 @@ describe('a peer leaves the view', () => {
   });
 });
 
-describe('a node with another contract', () => {
+describe('an incompatible node', () => {
   const other: Contract = { ...contract(), timing: { ...contract().timing, beatMs: 321 } };
-  const here = 'another contract: timing.beatMs: 320 here, 321 there';
-  const there = 'another contract: timing.beatMs: 321 here, 320 there';
+  const here = 'a different cluster configuration: timing.beatMs: 320 here, 321 there';
+  const there = 'a different cluster configuration: timing.beatMs: 321 here, 320 there';
 
-  test('is rejected, and both sides name the keys, once for each incarnation', () => {
+  test('is rejected, and both sides report the differing configuration keys once per incarnation', () => {
     const ours = memberOf();
     const theirs = memberOf({ id: 'n2', store: 's2', contract: other });
     const reasons: string[] = [];
     const codes: unknown[] = [];
     const messages: unknown[] = [];
-    /** Carries all messages to the other side until both are silent. */
+    /** Delivers messages between the two nodes until neither sends any more. */
     const exchange = (said: ReturnType<typeof sent>, isOurs: boolean) => {
       for (const { message } of said) {
         if (message.type !== 'membership.announce' && message.type !== 'membership.contract') {
@@ -178,26 +191,26 @@ describe('a node with another contract', () => {
     }
   });
 
-  test('is rejected because of its protocol version, which is named', () => {
+  test('is rejected for its protocol version, and the reason gives both version ranges', () => {
     const play = memberOf();
     const said = play.hear(heard('n2', announce(2, { versions: [2, 3] })));
     expect(only(said, 'membership.refused')).toMatchObject([
-      { peer: 'n2', reason: expect.stringContaining('2–3 there, 1–1 here') },
+      { peer: 'n2', reason: expect.stringContaining('(peer: 2–3, local: 1–1)') },
     ]);
     expect(viewOf(play)).toEqual({});
   });
 });
 
-describe('unknown nodes', () => {
+describe('a heartbeat', () => {
   const beat = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 } as const;
 
-  test('that send heartbeats make a member ask all nodes to announce themselves', () => {
+  test('from an unknown node makes a member request announcements from all nodes', () => {
     const play = memberOf();
     play.hear(heard('n2', beat));
     expect(sent(play.pass(50))).toMatchObject([{ to: ALL, message: { asks: true } }]);
   });
 
-  test('are only those outside the view', () => {
+  test('from a node in the view triggers no request for announcements', () => {
     const play = memberOf();
     play.hear(heard('n2', announce(2)));
     play.hear(heard('n2', beat));
@@ -205,8 +218,8 @@ describe('unknown nodes', () => {
   });
 });
 
-describe('a clean stop', () => {
-  test('of a follower says goodbye twice, and ends', () => {
+describe('a graceful shutdown', () => {
+  test('of a follower sends the leave message twice and then completes', () => {
     const play = memberOf();
     expect(sent(play.hear({ type: 'node.stopping' }))).toMatchObject([
       { to: ALL, message: { type: 'membership.goodbye', why: 'goodbye' } },
@@ -215,7 +228,7 @@ describe('a clean stop', () => {
     expect(play.value).toBe('left');
   });
 
-  test('of the leader waits for the next leader before it says goodbye, but not for long', () => {
+  test('of the leader delays the leave message until a new leader is elected or a timeout expires', () => {
     for (const isAnswered of [true, false]) {
       const play = memberOf();
       play.hear({ type: 'election.elected', leader: 'n1', term: 1 });
@@ -227,11 +240,11 @@ describe('a clean stop', () => {
     }
   });
 
-  test('is not needed by a node that the district rejected, because it has left the view', () => {
+  test('of a node that the district rejected sends nothing, because the node has already left the view', () => {
     const play = memberOf();
-    const said = play.hear({ type: 'enrolment.refused', reason: 'described otherwise' });
+    const said = play.hear({ type: 'enrolment.refused', reason: 'the description differs' });
     expect(sent(said)).toMatchObject([{ message: { why: 'refused' } }]);
-    // Sent once more, because a datagram may be lost, and then never again.
+    // The leave message is repeated exactly once, because a datagram may be lost.
     const later = play.pass(60_000);
     expect(later).toHaveLength(1);
     expect(sent(later)).toMatchObject([{ message: { why: 'refused' } }]);
@@ -240,7 +253,7 @@ describe('a clean stop', () => {
   });
 });
 
-test('an observer announces itself as one', () => {
+test('an observer announces itself with the phase observer', () => {
   const play = memberOf({ isObserver: true });
   expect(sent(play.pass(5000))).toMatchObject([{ message: { phase: 'observer' } }]);
 });

@@ -1,4 +1,7 @@
-/** Shows which of two groups yields, when, and which messages are sent. */
+/**
+ * Tests cluster merges: which of two clusters a node leaves, when it leaves, and which messages it
+ * sends.
+ */
 import { describe, expect, test } from 'vitest';
 import { mergeMachine } from '../../../machines/membership/merge.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
@@ -41,63 +44,64 @@ const ask = (wanted: string) => heard('y', { type: 'merge.ask', district: 'town'
 const written = { type: 'storage.written' as const, owner: 'merge', ticket: 1 };
 const patienceMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
 
-describe('a node that meets another group', () => {
+describe('a node that discovers another cluster', () => {
   rows(
     {
-      proves: 'asks for the leader of a group that ranks above its own',
+      proves: 'contacts the leader of a higher-ranked cluster',
       given: [formed, elected('a')],
       when: sighted(ABOVE),
       says: [sends(ALL, { type: 'merge.ask', district: 'town', wanted: ABOVE, reply: address })],
       state: 'asking',
     },
     {
-      proves: 'heeds no group that ranks below its own',
+      proves: 'ignores a lower-ranked cluster',
       given: [formed, elected('a')],
       when: sighted(BELOW),
       says: [],
       state: 'watching',
     },
     {
-      proves: 'heeds no group without a leader, whatever its rank',
+      proves: 'ignores a cluster without a leader, regardless of its rank',
       given: [formed],
       when: sighted(ABOVE, null),
       says: [],
       state: 'watching',
     },
     {
-      proves: 'heeds no node of its own group, and none without a group',
+      proves: 'ignores nodes of its own cluster and nodes without a cluster',
       given: [formed, sighted(OURS)],
       when: sighted(''),
       says: [],
       state: 'watching',
     },
     {
-      proves: 'without a group of its own has nothing to leave',
+      proves: 'does not merge if it has no cluster of its own',
       when: sighted(ABOVE),
       says: [],
       state: 'alone',
     },
     {
-      proves: 'does not leave its group for a lower one while it may be electing a leader',
+      proves: 'ignores a lower-ranked cluster while its own may still be electing a leader',
       given: [formed, elected('a'), lost, patienceMs - 1],
       when: sighted(BELOW),
       says: [],
       state: 'watching',
     },
     {
-      proves: 'asks for the leader of a lower one when it has known none for longer than that',
+      proves: 'contacts the leader of a lower-ranked cluster after being leaderless for too long',
       given: [formed, elected('a'), lost, patienceMs],
       when: sighted(BELOW),
       says: [sends(ALL, { type: 'merge.ask', wanted: BELOW })],
     },
     {
-      proves: 'so too when it never knew a leader of its group',
+      proves: 'contacts the leader of a lower-ranked cluster if it has never had a leader',
       given: [formed, patienceMs],
       when: sighted(BELOW),
       says: [sends(ALL, { type: 'merge.ask', wanted: BELOW })],
     },
     {
-      proves: 'yields when that leader answers: its store is to be another, of the other group',
+      proves:
+        'resets its store and assigns it to the other cluster when that cluster’s leader responds',
       given: [formed, sighted(ABOVE)],
       when: welcome(ABOVE),
       says: [
@@ -110,35 +114,36 @@ describe('a node that meets another group', () => {
       state: 'yielding',
     },
     {
-      proves: 'does not yield to a group it did not ask for',
+      proves: 'does not merge into a cluster that it did not contact',
       given: [formed, sighted(ABOVE)],
       when: welcome('1.4.c.00000000'),
       says: [],
       state: 'asking',
     },
     {
-      proves: 'does not yield to a lower group when its own has a leader again',
+      proves: 'does not merge into a lower-ranked cluster once its own has a leader again',
       given: [formed, patienceMs, sighted(BELOW), elected('a')],
       when: welcome(BELOW),
       says: [],
       state: 'asking',
     },
     {
-      proves: 'stays when the leader does not answer: where it is not heard it has no business',
+      proves:
+        'stays in its cluster if the other leader does not respond, because that leader is unreachable',
       given: [formed, sighted(ABOVE)],
       when: timing.retryMs,
       says: [],
       state: 'watching',
     },
     {
-      proves: 'does not yield to an answer that comes late',
+      proves: 'ignores a response that arrives after the timeout',
       given: [formed, sighted(ABOVE), timing.retryMs],
       when: welcome(ABOVE),
       says: [],
       state: 'watching',
     },
     {
-      proves: 'has left its group when that is written, and not before',
+      proves: 'reports the merge only after the store reset completes',
       given: [formed, sighted(ABOVE), welcome(ABOVE), { ...written, owner: 'replica' }],
       when: written,
       says: [{ type: 'merge.yielded', group: ABOVE }],
@@ -147,34 +152,34 @@ describe('a node that meets another group', () => {
   );
 });
 
-describe('a node that is asked', () => {
+describe('a node that receives a merge request', () => {
   rows(
     {
-      proves: 'answers as the leader of the group that is wanted, where it was told to',
+      proves: 'responds at the reply address if it is the leader of the requested cluster',
       given: [formed, elected('b')],
       when: ask(OURS),
       says: [{ to: reply, message: { type: 'merge.welcome', district: 'town' } }],
     },
     {
-      proves: 'does not answer for a leader',
+      proves: 'does not respond on behalf of the leader',
       given: [formed, elected('a')],
       when: ask(OURS),
       says: [],
     },
     {
-      proves: 'does not answer when it leads no longer',
+      proves: 'does not respond after losing leadership',
       given: [formed, elected('b'), lost],
       when: ask(OURS),
       says: [],
     },
     {
-      proves: 'does not answer for another group',
+      proves: 'does not respond to a request for another cluster',
       given: [formed, elected('b')],
       when: ask(ABOVE),
       says: [],
     },
     {
-      proves: 'answers nobody once it yields itself',
+      proves: 'does not respond while it is merging into another cluster itself',
       given: [formed, elected('b'), sighted(ABOVE), welcome(ABOVE)],
       when: ask(OURS),
       says: [],
@@ -182,10 +187,10 @@ describe('a node that is asked', () => {
   );
 });
 
-describe('the rank of a group', () => {
+describe('the rank of a cluster', () => {
   const origin = { generation: 1, founders: 3, node: 'n1', store: 's', round: 1 };
 
-  test('is part of its name, which is short and unique', () => {
+  test('is encoded in the cluster name, which is short and unique', () => {
     const names = [1, 2, 3].map((round) => groupName({ ...origin, round }));
     names.push(groupName({ ...origin, store: 't' }));
     expect(new Set(names).size).toBe(4);
@@ -194,7 +199,7 @@ describe('the rank of a group', () => {
     expect(rankOf(names[0] as string)).toEqual({ generation: 1, founders: 3 });
   });
 
-  test('is the later generation, then more founders, then the lesser name', () => {
+  test('prefers the later generation, then more bootstrap nodes, then the lower name', () => {
     const order = ['3.1.z.0', '2.1.z.0', '1.10.b.0', '1.9.a.0', '1.9.b.0', '1.9.b.1', 'g', 'h'];
     for (const [k, one] of order.entries()) {
       for (const [m, other] of order.entries()) expect(isAbove(one, other)).toBe(k < m);

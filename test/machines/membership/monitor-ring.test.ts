@@ -1,6 +1,6 @@
 /**
- * Shows the properties of the monitor ring: all nodes agree on it, every node has monitors,
- * partitions of any shape are detected, and joins and leaves change little.
+ * Tests the properties of the monitor ring: all nodes agree on it, every node has monitors,
+ * partitions of any shape are detected, and a join or leave affects few nodes.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -34,14 +34,14 @@ describe('the ring', () => {
     expect(withoutEntry(ringOf(ids), 'n99')).toEqual(ringOf(ids));
   });
 
-  test('contains one incarnation of a node: the last', () => {
+  test('contains only the latest incarnation of a node', () => {
     const ring = withEntry(ringOf(named(20)), entryOf('n3', 2));
     expect(ring).toHaveLength(20);
     expect(entryIn(ring, 'n3')?.incarnation).toBe(2);
     expect(entryIn(ring, 'n99')).toBeUndefined();
   });
 
-  test('accepts any name', () => {
+  test('accepts any node id', () => {
     const ids = ['__proto__', 'constructor', '', 'é', 'n1'];
     expect(
       ringOf(ids)
@@ -50,17 +50,17 @@ describe('the ring', () => {
     ).toEqual([...ids].sort());
   });
 
-  test('is small up to the number of nodes at which all send heartbeats to all', () => {
+  test('is small up to the maximum size for all-to-all heartbeats', () => {
     expect(isSmall(ringOf(named(ALL_TO_ALL_MAX)))).toBe(true);
     expect(isSmall(ringOf(named(ALL_TO_ALL_MAX + 1)))).toBe(false);
   });
 });
 
-describe.each(sizes)('of %i nodes', (count) => {
+describe.each(sizes)('in a ring of %i nodes,', (count) => {
   const ids = named(count);
   const ring = ringOf(ids);
 
-  test('each node has its monitors, all different and none itself, and monitors as many', () => {
+  test('each node has a full set of distinct monitors other than itself, and monitors as many nodes', () => {
     for (const id of ids) {
       const monitors = monitorsOf(ring, id);
       expect(new Set([...monitors, id]).size).toBe(MONITORS + 1);
@@ -68,13 +68,13 @@ describe.each(sizes)('of %i nodes', (count) => {
     }
   });
 
-  test('each node monitors exactly those whose monitor it is', () => {
+  test('each node is among the monitors of every peer that it monitors', () => {
     for (const id of ids) {
       for (const peer of monitoredBy(ring, id)) expect(monitorsOf(ring, peer)).toContain(id);
     }
   });
 
-  test('a join or leave changes only the monitors of a few neighbours', () => {
+  test('a join or leave changes the monitors of only a few neighbours', () => {
     const fewer = withoutEntry(ring, 'n9');
     const changed = ids.filter(
       (id) => id !== 'n9' && `${monitorsOf(ring, id)}` !== `${monitorsOf(fewer, id)}`,
@@ -84,7 +84,8 @@ describe.each(sizes)('of %i nodes', (count) => {
 });
 
 /**
- * The number of rounds in which neighbours fail until nobody of the other side is left in a view.
+ * Returns the number of detection rounds until one side of a partition has removed all nodes of the
+ * other side from its view.
  */
 const rounds = (ids: readonly string[], isHere: (id: string) => boolean): number => {
   let ring = ringOf(ids);
@@ -104,22 +105,22 @@ describe('a partition', () => {
   const lot = new Set(ids.filter(() => draw() < 0.5));
 
   test.each<[string, (id: string) => boolean]>([
-    ['into the first and the second half of a street', (id) => place(id) <= 50],
-    ['into even and odd', (id) => place(id) % 2 === 0],
-    ['of every fourth from the rest', (id) => place(id) % 4 === 0],
-    ['by lot', (id) => lot.has(id)],
-    ['of a fifth from the rest', (id) => place(id) <= 20],
+    ['between the two halves of a street', (id) => place(id) <= 50],
+    ['between even and odd nodes', (id) => place(id) % 2 === 0],
+    ['that separates every fourth node', (id) => place(id) % 4 === 0],
+    ['between two random sets of nodes', (id) => lot.has(id)],
+    ['that separates a fifth of the nodes', (id) => place(id) <= 20],
   ])('%s is detected by both sides within a few rounds', (_, isHere) => {
     expect(rounds(ids, isHere)).toBeLessThanOrEqual(4);
     expect(rounds(ids, (id) => !isHere(id))).toBeLessThanOrEqual(4);
   });
 
-  test('of one node from all others is detected at once by them; the node itself fails a few at a time', () => {
+  test('that isolates one node is detected by the others in one round, and by that node a few peers at a time', () => {
     expect(rounds(ids, (id) => id !== 'n42')).toBe(1);
     expect(rounds(ids, (id) => id === 'n42')).toBeLessThanOrEqual(100 / MONITORS);
   });
 
-  test('of the worst shape, along the ring itself, is still resolved completely', () => {
+  test('along the ring itself, which is the worst case, is still detected completely', () => {
     const half = new Set(
       ringOf(ids)
         .slice(0, 50)
@@ -137,13 +138,13 @@ describe('the checksum of a view', () => {
     expect(checksumOf(lives)).toBe(checksumOf([...lives].reverse()));
   });
 
-  test('changes with every missing node and every other incarnation', () => {
+  test('changes when any node is missing or has a different incarnation', () => {
     const prints = lives.map((life) => checksumOf(without(life)));
     const others = lives.map((life) => checksumOf([...without(life), entryOf(life.id, 2)]));
     expect(new Set([checksumOf(lives), ...prints, ...others]).size).toBe(2 * lives.length + 1);
   });
 
-  test('differs only in the part where the view differs', () => {
+  test('differs only for the part in which the views differ', () => {
     const parts = partChecksums(lives);
     expect(parts).toHaveLength(PARTS);
     for (const life of lives) {

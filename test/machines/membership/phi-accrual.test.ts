@@ -1,6 +1,6 @@
 /**
- * Shows the relation between φ and silence. (Hayashibara, Défago, Yared, Katayama: "The φ accrual
- * failure detector", SRDS 2004, section IV.)
+ * Tests the relation between φ and the time since the last heartbeat (Hayashibara, Défago, Yared,
+ * Katayama: "The φ accrual failure detector", SRDS 2004, section IV).
  */
 import { describe, expect, test } from 'vitest';
 import { arrivalsOf, phiAfter, silenceUntil } from '../../../machines/membership/phi-accrual.ts';
@@ -8,8 +8,8 @@ import { arrivalsOf, phiAfter, silenceUntil } from '../../../machines/membership
 const arrivals = { meanMs: 1000, deviationMs: 100 };
 
 test.each([
-  // Probability of a later heartbeat in a normal distribution: 50 %, 15.87 %, 2.275 %, 0.135 %,
-  // 3.2e-5.
+  // Under a normal distribution, the probabilities of a later heartbeat are 50 %, 15.87 %, 2.275 %,
+  // 0.135 % and 3.2e-5.
   [1000, 0.301],
   [1100, 0.8],
   [1200, 1.643],
@@ -23,7 +23,7 @@ test.each([
   },
 );
 
-test('φ grows with the silence, and is finite for every silence and deviation', () => {
+test('φ grows with the time since the last heartbeat, and is finite for every time and deviation', () => {
   for (const deviationMs of [1, 10, 40, 1000]) {
     let before = 0;
     for (let silenceMs = 0; silenceMs <= 20_000; silenceMs += 50) {
@@ -36,7 +36,7 @@ test('φ grows with the silence, and is finite for every silence and deviation',
   }
 });
 
-test('φ reaches a threshold exactly at the computed silence', () => {
+test('φ reaches a threshold exactly at the computed time', () => {
   for (const phi of [1, 3, 8, 12, 15.9]) {
     for (const deviationMs of [1, 40, 400]) {
       const silenceMs = silenceUntil(phi, { meanMs: 620, deviationMs });
@@ -46,19 +46,19 @@ test('φ reaches a threshold exactly at the computed silence', () => {
   }
 });
 
-describe('the intervals between heartbeats', () => {
+describe('heartbeat interval statistics', () => {
   const limits = { expectedMs: 320, floorMs: 40 };
 
-  test('are assumed while there are few heartbeats', () => {
+  test('use default values while there are few samples', () => {
     expect(arrivalsOf([], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
     expect(arrivalsOf([900, 900, 900], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
   });
 
-  test('are measured from many: mean and standard deviation', () => {
+  test('use the measured mean and standard deviation once there are enough samples', () => {
     expect(arrivalsOf([200, 400, 200, 400], limits)).toEqual({ meanMs: 300, deviationMs: 100 });
   });
 
-  test('keep a smallest deviation on a calm network, so that φ does not jump', () => {
+  test('have a minimum deviation on a network without jitter, so that φ does not jump', () => {
     expect(arrivalsOf([320, 320, 320, 320], limits)).toEqual({ meanMs: 320, deviationMs: 40 });
   });
 });

@@ -1,4 +1,4 @@
-/** What each command changes in the replicated state, and why it may be refused. */
+/** Tests how each command changes the replicated state, and when it is rejected. */
 import { describe, expect, test } from 'vitest';
 import {
   apply,
@@ -40,21 +40,21 @@ const plan = (...places: number[]): Command => ({
   },
 });
 
-describe('the state', () => {
+describe('the replicated state', () => {
   test('is not changed by the opening of a term', () => {
     expect(reached(opening('a'))).toEqual(initialState(voters));
   });
 
-  test('keeps its members sorted, whatever the order in which they came', () => {
+  test('keeps its members sorted, regardless of the order of admission', () => {
     expect(reached(admit(2), admit(1))).toEqual(reached(admit(1), admit(2)));
   });
 
-  test('takes a node with a new store in the place of the one that lost it', () => {
+  test('replaces a member that is admitted again with a new store', () => {
     const { members } = reached(admitting('c'), admitting('c', 'anew'));
     expect(members).toEqual([{ node: 'c', store: 'anew', links: [] }]);
   });
 
-  test('loses an intersection, and its part of the plan, with the last node that served it', () => {
+  test('drops an intersection and its part of the plan when its last node is dismissed', () => {
     const state = reached(admit(1), admit(2), plan(1, 2), dismiss('n2'));
     expect(intersectionsOf(state).map(({ id }) => id)).toEqual(['x1']);
     expect(state.plan?.intersections.map(({ id }) => id)).toEqual(['x1']);
@@ -69,11 +69,11 @@ describe('the state', () => {
   });
 });
 
-describe('a command is refused', () => {
+describe('a command is rejected', () => {
   test.each<[string, State, Command, RegExp]>([
-    ['that dismisses a stranger', reached(), dismiss('x'), /x is not a member/],
+    ['if it dismisses a node that is not a member', reached(), dismiss('x'), /x is not a member/],
     [
-      'that admits a node for an intersection of another',
+      'if it admits a node with an intersection that another node serves',
       reached(),
       {
         ...admit(1),
@@ -82,15 +82,15 @@ describe('a command is refused', () => {
       /x1 is not served by n2/,
     ],
     [
-      'that describes an agreed intersection otherwise',
+      'if it describes a registered intersection differently',
       reached(admit(1)),
       admit(1, {
         position: [9, 9],
       }),
-      /x1 is described otherwise: position/,
+      /the description of x1 differs from the district's: position/,
     ],
     [
-      'that moves a node to another intersection',
+      'if it moves a node to another intersection',
       reached(admit(1)),
       {
         ...admit(2, { node: 'n1' }),
@@ -99,14 +99,14 @@ describe('a command is refused', () => {
       /n1 serves x1 in this district, not x2/,
     ],
     [
-      'that brings a conflicting stage',
+      'if it contains a stage with conflicting signal groups',
       reached(),
       admit(1, {
         stages: [{ id: 'all', green: ['NS', 'EW'] }],
       }),
       /NS.*EW|EW.*NS/,
     ],
-    ['that adopts a plan for what is not there', reached(), plan(1), /x1/],
+    ['if it adopts a plan for an unknown intersection', reached(), plan(1), /x1/],
   ])('%s', (_, state, command, problem) => {
     expect(problemsOf(state, command).join('; ')).toMatch(problem);
   });
@@ -122,26 +122,26 @@ describe('voters', () => {
     ReturnType<typeof voter>,
   ];
 
-  test('change by exactly one (thesis 4.1)', () => {
+  test('are added or removed one at a time (thesis 4.1)', () => {
     expect(problems(a, b, c, d)).toEqual([]);
     expect(problems(a, b)).toEqual([]);
-    const exactly = ['voters must change by exactly one'];
+    const exactly = ['exactly one voter must be added or removed'];
     expect(problems(a)).toEqual(exactly);
     expect(problems(a, b, d)).toEqual(exactly);
     expect(problems(a, b, c)).toEqual(exactly);
   });
 
-  test('are members, node and store', () => {
+  test('must be members with a matching node id and store id', () => {
     expect(problems(a, b, c, voter('x'))).toEqual(['x with store sx is not a member']);
     expect(problems(a, b, c, voter('d', 'anew'))).toEqual(['d with store anew is not a member']);
   });
 
-  test('are named once, because a majority counts each of them once', () => {
-    expect(problems(a, a, b, c, d)).toEqual(['a voter is named twice']);
-    expect(problems(a, a, b)).toContain('a voter is named twice');
+  test('must be unique, because each counts once towards a majority', () => {
+    expect(problems(a, a, b, c, d)).toEqual(['a voter is listed twice']);
+    expect(problems(a, a, b)).toContain('a voter is listed twice');
   });
 
-  test('may include one node twice while its lost store is not retired yet', () => {
+  test('may include one node twice until its lost store is removed', () => {
     const anew = apply(state, admitting('c', 'anew'));
     expect(problemsOf(anew, changing([a, b, c, voter('c', 'anew')]))).toEqual([]);
   });
@@ -163,12 +163,12 @@ describe('preemptions', () => {
   const clear = (id: string): Command => ({ kind: 'preempt.clear', id });
   const idsOf = (state: State) => state.preemptions?.map(({ id }) => id);
 
-  test('stand in the order of their calls; a repeated call moves to the end', () => {
+  test('are listed in call order, and a repeated call moves to the end', () => {
     const state = reached(admit(1), call('b'), call('a'), call('b'));
     expect(idsOf(state)).toEqual(['a', 'b']);
   });
 
-  test('leave no trace once they are cleared', () => {
+  test('leave the state unchanged once they are cleared', () => {
     expect(reached(admit(1), call('a'), clear('a'))).toEqual(reached(admit(1)));
   });
 
@@ -179,7 +179,7 @@ describe('preemptions', () => {
     expect(ids?.[0]).toBe('c1');
   });
 
-  test('end with their intersection', () => {
+  test('are removed together with their intersection', () => {
     const away = call('a', { intersection: 'x2' });
     expect(idsOf(reached(admit(1), admit(2), call('b'), away, dismiss('n2')))).toEqual(['b']);
   });
@@ -197,8 +197,8 @@ describe('preemptions', () => {
       { kind: 'priority.call', id: 't', intersection: 'x1', group: 'up', forS: 9 },
       /^no group up at x1; it has NS, EW$/,
     ],
-    [clear('a'), /^no preemption a stands$/],
-  ])('%j is refused', (command, reason) => {
+    [clear('a'), /^no active preemption with id a$/],
+  ])('%j is rejected', (command, reason) => {
     const state = reached(admit(1));
     const problems = problemsOf(state, command);
     expect(problems).toHaveLength(1);
@@ -210,14 +210,14 @@ describe('preemptions', () => {
 describe('the state after an event', () => {
   const entry = { type: 'replica.committed' as const, index: 1, term: 1, command: admit(1) };
 
-  test('is the one that the replica hands on', () => {
+  test('is the state that the replica includes in the event', () => {
     const state = reached(admit(1));
     expect(stateAfter(reached(), { ...entry, state })).toBe(state);
   });
-  test('results from the command where no state is handed on', () => {
+  test('is computed from the command if the event includes no state', () => {
     expect(stateAfter(reached(), entry)).toEqual(reached(admit(1)));
   });
-  test('is the restored one after a snapshot', () => {
+  test('is the restored state if the event is a snapshot', () => {
     const state = reached(admit(2));
     expect(stateAfter(reached(), { type: 'replica.restored', index: 1, term: 1, state })).toBe(
       state,

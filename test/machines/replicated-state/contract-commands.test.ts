@@ -1,5 +1,6 @@
 /**
- * What each command about the contract changes in the replicated state, and why it may be refused.
+ * Tests how each command for the cluster configuration (`contract`) changes the replicated state,
+ * and when it is rejected.
  */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
@@ -19,12 +20,12 @@ import {
 } from '../consensus/contract-words.ts';
 import { admitting } from '../consensus/log-words.ts';
 
-describe('a contract that is changed', () => {
-  test('is in no log before the first change', () => {
+describe('the cluster configuration', () => {
+  test('is not in the replicated state before the first change', () => {
     expect(agreed().contract).toBeUndefined();
   });
 
-  test('stays in force while it is prepared; nobody is ready yet', () => {
+  test('stays active while a change is prepared, and no member is ready initially', () => {
     expect(agreed(prepare()).contract).toEqual({
       version: 1,
       timing: first,
@@ -34,90 +35,100 @@ describe('a contract that is changed', () => {
     });
   });
 
-  test('is prepared once, even by a repeated command, and keeps the members that are ready', () => {
+  test('is unaffected by a duplicate prepare command, which retains the ready members', () => {
     const state = agreed(prepare(), ready('a'), prepare());
     expect(state.contract?.next?.ready).toEqual([{ node: 'a', store: 'sa' }]);
     expect(state.contract?.version).toBe(1);
   });
 
-  test('is in force after the switch, and the former one is remembered', () => {
+  test('is replaced by the switch, and the former configuration is recorded', () => {
     const { contract } = agreed(...change());
     expect(contract).toMatchObject({ version: 2, timing: second, former: [first] });
     expect(contract?.next).toBeUndefined();
   });
 
-  test('is what it was when the change is withdrawn', () => {
+  test('keeps its timing when the change is withdrawn', () => {
     const { contract } = agreed(prepare(), ready('a'), withdraw());
     expect(contract).toMatchObject({ version: 2, timing: first, former: [] });
     expect(contract?.next).toBeUndefined();
   });
 
-  test('keeps the longest lease for good, and a limited number of former contracts', () => {
+  test('retains the longest lease permanently, and a limited number of former configurations', () => {
     const steps = Array.from({ length: FORMER_MAX + 2 }, (_, k) => ({ ...first, beatMs: 319 - k }));
     const all = [first, second, ...steps, first];
     const state = agreed(...all.slice(1).flatMap((to, k) => change(to, all[k])));
     expect(state.contract).toMatchObject({ timing: first, longest: { leaseMs: 1100 } });
-    // A contract that is in force again is not a former one.
+    // A configuration that becomes active again is removed from the list of former configurations.
     expect(state.contract?.former).toEqual(steps.slice(-FORMER_MAX));
   });
 
-  test('is kept when a member is dismissed', () => {
+  test('is retained when a member is dismissed', () => {
     const state = agreed(...change(), { kind: 'district.dismiss', node: 'c' });
     expect(state.contract?.timing).toEqual(second);
   });
 });
 
-describe('a command is refused', () => {
-  const none = 'no such change of the contract is half-way';
+describe('a command is rejected', () => {
+  const none = 'no such configuration change is in progress';
   test.each<[string, State, Command, string]>([
     [
-      'that takes another contract for the one in force',
+      'if it prepares a change from a configuration that is not active',
       agreed(...change()),
       prepare(third, first),
-      'the district runs by another contract: beatMs 320 → 300, leaseMs 1000 → 1100',
+      'the district uses a different cluster configuration: beatMs 320 → 300, leaseMs 1000 → 1100',
     ],
     [
-      'that begins another change while one is half-way',
+      'if it prepares a change while another is in progress',
       agreed(prepare()),
       prepare(third),
-      'another change is half-way: beatMs 320 → 300, leaseMs 1000 → 1100',
+      'another configuration change is in progress: beatMs 320 → 300, leaseMs 1000 → 1100',
     ],
     [
-      'that leads to no sound contract',
+      'if it prepares an invalid configuration',
       agreed(),
       prepare({ ...first, retryMs: 1000 }),
-      'timing.retryMs: must be less than leaseMs, or no round of a lease is repeated before it is worth nothing (is 1000)',
+      'timing.retryMs: must be less than leaseMs, or a lease round expires before it can be retried (is 1000)',
     ],
-    ['that is ready for nothing', agreed(), ready('a'), none],
-    ['that is ready for another change', agreed(prepare()), ready('a', third), none],
+    ['if it reports readiness while no change is pending', agreed(), ready('a'), none],
+    ['if it reports readiness for a different change', agreed(prepare()), ready('a', third), none],
     [
-      'that says a stranger is ready',
+      'if it reports readiness for a node that is not a member',
       agreed(prepare()),
       ready('x'),
       'x with store sx is not a member',
     ],
     [
-      'that says so of a store that is lost',
+      'if it reports readiness for a lost store',
       agreed(prepare()),
       ready('a', second, 'old'),
       'a with store old is not a member',
     ],
-    ['that switches without a first step', agreed(), switching(), none],
-    ['that switches to something else', agreed(prepare()), switching(third), none],
-    ['that switches after it was taken back', agreed(prepare(), withdraw()), switching(), none],
+    ['if it switches without a prepare phase', agreed(), switching(), none],
     [
-      'that switches while somebody is neither ready nor named as absent',
+      'if it switches to a configuration other than the prepared one',
+      agreed(prepare()),
+      switching(third),
+      none,
+    ],
+    [
+      'if it switches after the change was withdrawn',
+      agreed(prepare(), withdraw()),
+      switching(),
+      none,
+    ],
+    [
+      'if it switches while a member is neither ready nor listed as absent',
       agreed(prepare(), ready('a')),
       switching(second, 'b'),
-      'c is not known to be ready',
+      'c has not reported that it is ready',
     ],
     [
-      'that switches while somebody has come back with another store',
+      'if it switches after a ready member has rejoined with a new store',
       agreed(prepare(), ready('a'), ready('b'), ready('c'), admitting('c', 'anew')),
       switching(),
-      'c is not known to be ready',
+      'c has not reported that it is ready',
     ],
-    ['that takes back nothing', agreed(...change()), withdraw(), none],
+    ['if it withdraws a change that is not pending', agreed(...change()), withdraw(), none],
   ])('%s', (_, state, command, problem) => {
     expect(verdict(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);

@@ -1,4 +1,7 @@
-/** When all cabinets of a shared intersection may flash amber or be dark, by the log alone. */
+/**
+ * Tests when the log allows all cabinets of a shared intersection to flash amber or go dark (a
+ * flash interval, `right.rest`).
+ */
 import { describe, expect, test } from 'vitest';
 import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
@@ -52,45 +55,76 @@ const reached = (...commands: readonly Command[]): State =>
   [...base, ...commands].reduce<State>(apply, { voters: [], members: [] });
 const all = [flash, ready('n1'), ready('n2')];
 
-describe('a rest', () => {
-  test('is granted when all nodes are there and have left their signals, and is extended', () => {
+describe('a flash interval', () => {
+  test('is granted and can be extended when all nodes are present and have left normal signal operation', () => {
     const begun = reached(...all, rest(2_000, 20_000));
     expect(begun.rights?.[0]?.intervals).toHaveLength(2);
     expect(problemsOf(begun, rest(2_000, 30_000))).toEqual([]);
   });
 
   test.each<[string, readonly Command[], Command, string]>([
-    ['without an order', [], rest(2_000, 20_000), 'n1 has not left its signals'],
-    ['before all are ready', [flash, ready('n1')], rest(2_000, 9_000), 'n2 has not left'],
     [
-      'to a node that was restarted since',
+      'without an operator order',
+      [],
+      rest(2_000, 20_000),
+      'n1 has not left normal signal operation',
+    ],
+    ['before all nodes are ready', [flash, ready('n1')], rest(2_000, 9_000), 'n2 has not left'],
+    [
+      'if a node has restarted since it reported readiness',
       [...all, { kind: 'right.enter', node: 'n2', incarnation: 2 }],
       rest(2_000, 20_000),
-      'n2 has not left its signals',
+      'n2 has not left normal signal operation',
     ],
-    ['beyond the horizon', all, rest(2_000, 41_001), 'later than n1 is known to be here for'],
-    ['while one is away', all, rest(2_000, 20_000, -25_000), 'later than n2 is known to be here'],
-    ['near a green', [green(2_000, 9_000), ...all], rest(9_199, 20_000), 'too close to a green'],
-    ['in the past', all, rest(900, 20_000), 'begins before it is granted'],
-  ])('is refused %s', (_, before, command, problem) => {
+    [
+      'beyond the horizon',
+      all,
+      rest(2_000, 41_001),
+      'more than one horizon after n1 was last known to be present',
+    ],
+    [
+      'while one node is absent',
+      all,
+      rest(2_000, 20_000, -25_000),
+      'more than one horizon after n2 was last known to be present',
+    ],
+    [
+      'too close to a green',
+      [green(2_000, 9_000), ...all],
+      rest(9_199, 20_000),
+      'too close to a green',
+    ],
+    [
+      'if it starts in the past',
+      all,
+      rest(900, 20_000),
+      'the flash interval starts before the grant time',
+    ],
+  ])('is rejected %s', (_, before, command, problem) => {
     expect(problemsOf(reached(...before), command).join('; ')).toContain(problem);
   });
 
-  test('is not extended over a green that was granted after it', () => {
+  test('cannot be extended over a green that was granted after it', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
     const state = reached(...all, rest(2_000, 9_000), end, green(9_200, 20_000), ...all);
     expect(state.rights?.[0]?.intervals).toHaveLength(3);
-    expect(problemsOf(state, rest(2_000, 12_000))).toEqual(['is too close to a green']);
+    expect(problemsOf(state, rest(2_000, 12_000))).toEqual([
+      'the flash interval is too close to a green',
+    ]);
   });
 });
 
 describe('a green', () => {
-  test('is refused while flashing is ordered, and until the cabinets have stopped', () => {
+  test('is rejected while a flash order is active, and until the cabinets have stopped flashing', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
     const flashing = reached(...all, rest(2_000, 9_000));
-    expect(problemsOf(flashing, green(12_000, 20_000))).toEqual(['x has no signals, by order']);
+    expect(problemsOf(flashing, green(12_000, 20_000))).toEqual([
+      'a flashing or dark order is active at x',
+    ]);
     const ended = apply(flashing, end);
-    expect(problemsOf(ended, green(9_199, 20_000)).join()).toContain('too close to the right of');
+    expect(problemsOf(ended, green(9_199, 20_000)).join()).toContain(
+      'too close to the conflicting right of',
+    );
     expect(problemsOf(ended, green(9_200, 20_000))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Which rights of way may be granted, and why others may not. */
+/** Tests which grants of a right of way are accepted, and why the others are rejected. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { clearOf, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
@@ -29,7 +29,7 @@ describe('a grant', () => {
 
   test.each<[string, State, Command, string]>([
     [
-      'of an intersection that nobody serves',
+      'for an intersection that no node serves',
       reached(...UP),
       grantAt(1000, [['a', 1000, 2000]], { intersection: 'y' }),
       'no shared intersection y',
@@ -41,32 +41,37 @@ describe('a grant', () => {
       'timescale 1 is not the newest',
     ],
     [
-      'before there is a timescale',
+      'before any timescale is opened',
       reached(...admissions),
       grantAt(1000, [['a', 1000, 2000]]),
       'timescale 1 is not the newest',
     ],
     [
-      'of a time before its timescale',
+      'with a grant time before the start of its timescale',
       reached(...UP),
       grantAt(999, [['a', 1000, 2000]]),
-      'is of 999 ms, before its timescale was opened',
+      'the grant time 999 ms is before the start of its timescale',
     ],
-    ['of no such group', reached(...UP), grantAt(1000, [['z', 1000, 2000]]), 'no group z'],
     [
-      'that ends before it begins',
+      'for an unknown signal group',
+      reached(...UP),
+      grantAt(1000, [['z', 1000, 2000]]),
+      'no group z',
+    ],
+    [
+      'that does not end after it starts',
       reached(...UP),
       grantAt(1000, [['a', 2000, 2000]]),
-      'a: ends before it begins',
+      'a: the right of way must end after it starts',
     ],
     [
-      'of the past',
+      'that starts in the past',
       reached(...UP),
       grantAt(5000, [['a', 4999, 6000]]),
-      'a: begins before it is granted',
+      'a: the right of way starts before the grant time',
     ],
     [
-      'of one group twice',
+      'that lists a signal group twice',
       reached(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
@@ -75,7 +80,7 @@ describe('a grant', () => {
       'a is granted twice',
     ],
     [
-      'of two groups that conflict',
+      'for two conflicting signal groups without a sufficient gap',
       reached(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
@@ -84,87 +89,87 @@ describe('a grant', () => {
       'b and a conflict',
     ],
     [
-      'too soon after another group',
+      'that starts too soon after a conflicting right of way',
       reached(...LIT),
       grantAt(2000, [['b', 9999 + GAP, 12_000]]),
-      'b: is too close to the right of a',
+      'b: the right of way is too close to the conflicting right of a',
     ],
     [
-      'too soon before another group',
+      'that ends too close to the start of a conflicting right of way',
       reached(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6001 - GAP]]),
-      'b: is too close to the right of a',
+      'b: the right of way is too close to the conflicting right of a',
     ],
     [
-      'of a green that yields, as if it did not',
+      'of a protected green to a signal group that must yield',
       reached(...LIT),
       grantAt(2000, [['c', 2000, 9000]]),
-      'c: is too close to the right of a',
+      'c: the right of way is too close to the conflicting right of a',
     ],
     [
-      'of a group that overlaps another of its rights',
+      'that overlaps another right of way of the same signal group',
       reached(...LIT),
       grantAt(2000, [['a', 9999, 12_000]]),
-      'a: overlaps another of its rights',
+      'a: the right of way overlaps another right of the same signal group',
     ],
     [
-      'that shortens a right',
+      'that shortens a right of way',
       reached(...LIT),
       grantAt(2000, [['a', 1000, 9999]]),
-      'a: would be shortened',
+      'a: an extension cannot shorten a right of way',
     ],
     [
-      'that extends a right otherwise lit',
+      'that extends a protected green as a permissive green',
       reached(...LIT),
       grantAt(2000, [['a', 1000, 12_000, 'permissive']]),
-      'a: would be lit otherwise',
+      'a: an extension cannot switch between protected and permissive green',
     ],
     [
-      'that extends what was given up',
+      'that extends a released right of way',
       reached(...LIT, release()),
       grantAt(2000, [['a', 1000, 12_000]]),
-      'a: was given up',
+      'a: cannot extend a released right of way',
     ],
     [
-      'that extends what has ended',
+      'that extends an expired right of way',
       reached(...LIT),
       grantAt(10_001, [['a', 1000, 12_000]]),
-      'a: has ended',
+      'a: cannot extend a right of way that has ended',
     ],
     [
-      'that extends over the right of another group',
+      'that extends a right of way too close to a conflicting one',
       reached(...LIT, grantAt(2000, [['b', 11_000, 12_000]])),
       grantAt(3000, [['a', 1000, 10_601]]),
-      'a: is too close to the right of b',
+      'a: the right of way is too close to the conflicting right of b',
     ],
-  ])('%s is refused', (_, state, command, problem) => {
+  ])('%s is rejected', (_, state, command, problem) => {
     expect(verdict(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);
   });
 
   test.each<[string, State, Command]>([
     [
-      'twice the bound after another group',
+      'that starts twice the clock bound after a conflicting right of way',
       reached(...LIT),
       grantAt(2000, [['b', 10_000 + GAP, 12_000]]),
     ],
     [
-      'twice the bound before another group',
+      'that ends twice the clock bound before a conflicting right of way',
       reached(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6000 - GAP]]),
     ],
     [
-      'together with a group that does not conflict',
+      'that overlaps the right of way of a compatible signal group',
       reached(...LIT),
       grantAt(2000, [['d', 2000, 9000]]),
     ],
     [
-      'together with what it yields to',
+      'of a permissive green that overlaps the signal group it yields to',
       reached(...LIT),
       grantAt(2000, [['c', 2000, 9000, 'permissive']]),
     ],
     [
-      'of two groups that conflict, one after the other',
+      'for two conflicting signal groups in sequence',
       reached(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
@@ -172,17 +177,17 @@ describe('a grant', () => {
       ]),
     ],
     [
-      'that touches the last right of the group',
+      'that starts exactly when the previous right of the same signal group ends',
       reached(...LIT),
       grantAt(2000, [['a', 10_000, 12_000]]),
     ],
     [
-      'that extends a right at its very end',
+      'that extends a right of way exactly at its end time',
       reached(...LIT),
       grantAt(10_000, [['a', 1000, 12_000]]),
     ],
     [
-      'of the same group at once, on another timescale',
+      'that overlaps a right of the same signal group on another timescale',
       reached(...LIT, open(2, 2000)),
       grantAt(3000, [['a', 3000, 12_000]], { term: 2 }),
     ],
@@ -190,11 +195,11 @@ describe('a grant', () => {
     expect(verdict(state, command)).toBe('');
   });
 
-  test('extends the right that begins at the same instant', () => {
+  test('extends the right of way that has the same start time', () => {
     expect(spans(reached(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual(['a1 1000–12000']);
   });
 
-  test('remembers who holds the right', () => {
+  test('records the holder of the right of way', () => {
     expect(rightOf(reached(...LIT), 'x')?.intervals).toEqual<Interval[]>([
       {
         group: 'a',
@@ -208,60 +213,80 @@ describe('a grant', () => {
     ]);
   });
 
-  test('judges rights on an older timescale by that one, or by the horizon where no relation is known', () => {
+  test('is checked against an older timescale by the relation to it, or by the horizon if there is none', () => {
     const related = reached(...LIT, open(2, 5000, [1, 7]));
     const clearMs = clearOf(related, { term: 1, untilMs: 10_000 });
     const at = (fromMs: number) => grantAt(6000, [['b', fromMs, 20_000]], { term: 2 });
-    expect(verdict(related, at(clearMs - 0.01))).toBe('b: is too close to the right of a');
+    expect(verdict(related, at(clearMs - 0.01))).toBe(
+      'b: the right of way is too close to the conflicting right of a',
+    );
     expect(verdict(related, at(clearMs))).toBe('');
     const unrelated = reached(...LIT, open(2, 5000));
-    expect(verdict(unrelated, at(clearMs))).toBe('b: is too close to the right of a');
+    expect(verdict(unrelated, at(clearMs))).toBe(
+      'b: the right of way is too close to the conflicting right of a',
+    );
   });
 
-  test('forgets the rights that can no longer overlap with new ones, and no others', () => {
+  test('removes only the rights of way that can no longer overlap with new ones', () => {
     const atClear = (nowMs: number) => grantAt(nowMs, [['d', nowMs, nowMs + 1000]]);
     expect(spans(reached(...LIT, atClear(9999 + GAP)))).toContain('a1 1000–10000');
     expect(spans(reached(...LIT, atClear(10_000 + GAP)))).toEqual(['d1 10400–11400']);
   });
 
-  describe('reaches no further than the horizon', () => {
+  describe('is limited to one horizon', () => {
     const at = (untilMs: number, present: { node: string; sinceMs: number }[]) =>
       grantAt(5000, [['a', 5000, untilMs]], { present });
     const seen = (...sinceMs: number[]) =>
       sinceMs.map((ms, k) => ({ node: `n${k + 1}`, sinceMs: ms }));
 
     test.each<[string, { node: string; sinceMs: number }[], number]>([
-      ['from when the third of four was known here', seen(5000, 4000, 3000, 1000), 3000 + H],
-      ['whichever of them those are', seen(1000, 4000, 5000, 3000), 3000 + H],
-      ['from now, whatever is said of later', seen(9000, 9000, 9000), 5000 + H],
+      [
+        'after the last time that three of the four nodes were known to be present',
+        seen(5000, 4000, 3000, 1000),
+        3000 + H,
+      ],
+      ['regardless of which nodes form the majority', seen(1000, 4000, 5000, 3000), 3000 + H],
+      [
+        'after the grant time, even if later presence times are reported',
+        seen(9000, 9000, 9000),
+        5000 + H,
+      ],
     ])('%s', (_, present, mostMs) => {
       expect(verdict(reached(...UP), at(mostMs, present))).toBe('');
-      expect(verdict(reached(...UP), at(mostMs + 1, present))).toMatch(/^\d+ ms is later than/);
+      expect(verdict(reached(...UP), at(mostMs + 1, present))).toMatch(
+        /^the end time \d+ ms is more than one horizon after/,
+      );
     });
 
     test.each<[string, readonly Command[], { node: string; sinceMs: number }[]]>([
-      ['half of the nodes', UP, seen(5000, 5000)],
+      ['only half of the nodes', UP, seen(5000, 5000)],
       [
         'nodes of other intersections',
         UP,
         [...seen(5000, 5000), { node: 'n9', sinceMs: 5000 }, { node: 'n8', sinceMs: 5000 }],
       ],
-      ['one node, named thrice', UP, [1, 2, 3].map(() => ({ node: 'n1', sinceMs: 5000 }))],
       [
-        'nodes that have not entered',
+        'one node that is listed three times',
+        UP,
+        [1, 2, 3].map(() => ({ node: 'n1', sinceMs: 5000 })),
+      ],
+      [
+        'unregistered nodes',
         [...admissions, enter('n1'), enter('n2'), open(1, 1000)],
         seen(5000, 5000, 5000),
       ],
-      ['nodes that were dismissed', [...UP, dismiss('n3')], seen(5000, 5000, 5000)],
-    ])('and is nothing for %s', (_, given, present) => {
+      ['dismissed nodes', [...UP, dismiss('n3')], seen(5000, 5000, 5000)],
+    ])('and is rejected if it relies on the presence of %s', (_, given, present) => {
       expect(verdict(reached(...given), at(6000, present))).toBe(
-        '6000 ms is later than most of n1, n2, n3, n4 are known to be here for',
+        'the end time 6000 ms is more than one horizon after a majority of n1, n2, n3, n4 was last known to be present',
       );
     });
 
-    test('when it extends a right, too', () => {
+    test('even when it extends a right of way', () => {
       const extension = grantAt(2000, [['a', 1000, 1001 + H]], far(3));
-      expect(verdict(reached(...LIT), extension)).toMatch(/^46001 ms is later than/);
+      expect(verdict(reached(...LIT), extension)).toMatch(
+        /^the end time 46001 ms is more than one horizon after/,
+      );
     });
   });
 });

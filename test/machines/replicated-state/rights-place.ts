@@ -1,6 +1,6 @@
 /**
- * The parts of the random worlds for rights of way: an intersection of four nodes, its table of
- * conflicts, and clocks that change their rate.
+ * Building blocks for the randomised right-of-way simulations: an intersection with four nodes, its
+ * conflict table, and clocks that change their rate.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -9,7 +9,9 @@ export const NODES = ['n1', 'n2', 'n3', 'n4'] as const;
 const group = (id: string) =>
   ({ id, kind: 'vehicle', minGreenS: 5, maxGreenS: 30, amberS: 3, redClearanceS: 2 }) as const;
 
-/** `c` yields to `a`; `d` may be lit with `a` and with `c`; the other pairs conflict. */
+/**
+ * Signal group `c` yields to `a`, and `d` is compatible with `a` and `c`. All other pairs conflict.
+ */
 export const INTERSECTION: Intersection = {
   id: 'x',
   nodes: { a: 'n1', b: 'n2', c: 'n3', d: 'n4' },
@@ -36,7 +38,7 @@ export const admit = (node: string): Command => ({
   intersection: INTERSECTION,
   links: [],
 });
-/** All worlds share these commands, so that they are checked once. */
+/** All simulations share these command objects, so that they are validated only once. */
 export const admissions = NODES.map(admit);
 
 interface Light {
@@ -45,8 +47,8 @@ interface Light {
 }
 
 /**
- * Which groups may be lit together. Written independently of the code under test, which may be
- * wrong.
+ * True if two signal groups may be lit together. Implemented independently of the code under test,
+ * so that it can serve as an oracle.
  */
 export const isTogether = (a: Light, b: Light): boolean => {
   const pair = [a.group, b.group].sort().join('');
@@ -56,7 +58,7 @@ export const isTogether = (a: Light, b: Light): boolean => {
     : ['aa', 'bb', 'cc', 'dd', 'ad', 'cd'].includes(pair);
 };
 
-/** A clock that runs at one rate, and from some time on at another. */
+/** A clock that runs at one rate until `turnMs`, and at another rate afterwards. */
 export class Clock {
   readonly #parts: readonly { atMs: number; ms: number; rate: number }[];
 
@@ -73,14 +75,14 @@ export class Clock {
     ];
   }
 
-  /** The time that it shows at a true time. */
+  /** Returns the clock reading at the given true time. */
   at(trueMs: number): number {
     const [first, second] = this.#parts as [Part, Part];
     const { atMs, ms, rate } = trueMs < second.atMs ? first : second;
     return ms + (trueMs - atMs) * rate;
   }
 
-  /** The true time at which it shows `shownMs`. */
+  /** Returns the true time at which the clock reads `shownMs`. */
   when(shownMs: number): number {
     const [first, second] = this.#parts as [Part, Part];
     const { atMs, ms, rate } = shownMs < second.ms ? first : second;

@@ -1,6 +1,7 @@
 /**
- * Every rule about rights of way is needed: with one of them broken in a copy of the source, two
- * conflicting groups are lit together in one of the worlds in which the intact rules prevent it.
+ * Shows that every right-of-way rule is necessary. Each test breaks one rule in a copy of the
+ * source, and expects two conflicting signal groups to be lit together in a simulation that is safe
+ * with the original rules.
  *
  * @module-tag long
  */
@@ -10,39 +11,39 @@ import { type House, RightsWorld, STEPS } from './rights-world.ts';
 
 const file = 'machines/replicated-state/right-of-way.ts';
 const cases: Record<string, Omit<Sabotage, 'file'>> = {
-  'one bound instead of two stands between rights': {
+  'rights are separated by one clock bound instead of two': {
     replace: 'const boundsMs = newest.clockBoundMs + own.clockBoundMs;',
     by: 'const boundsMs = newest.clockBoundMs;',
   },
-  'one bound instead of two stands between rights of one timescale': {
+  'rights on the same timescale are separated by one clock bound instead of two': {
     replace: 'const gapMs = 2 * (newestOf(state)?.clockBoundMs ?? 0);',
     by: 'const gapMs = newestOf(state)?.clockBoundMs ?? 0;',
   },
-  'one bound instead of two stands between rights that are granted together': {
+  'rights in the same grant are separated by one clock bound instead of two': {
     replace: '!areApart(a, b, 2 * newest.clockBoundMs)',
     by: '!areApart(a, b, newest.clockBoundMs)',
   },
-  'timescales are taken not to drift apart since the newest was opened': {
+  'drift between timescales after the newest was opened is ignored': {
     replace: 'startMs + (clearMs - startMs) / (1 - (2 * driftPpm) / 1e6)',
     by: 'clearMs',
   },
-  'timescales are taken not to drift apart before the newest was opened': {
+  'drift between timescales before the newest was opened is ignored': {
     replace: 'to.boundMs + before.boundMs + grownMs',
     by: 'to.boundMs + before.boundMs',
   },
-  'what the new leader does not know is left out of a chain': {
+  'the error bound of the new leader is omitted from a chain of timescales': {
     replace: 'to.boundMs + before.boundMs + grownMs',
     by: 'before.boundMs + grownMs',
   },
-  'what an earlier leader did not know is left out of a chain': {
+  'the error bound of an earlier leader is omitted from a chain of timescales': {
     replace: 'to.boundMs + before.boundMs + grownMs',
     by: 'to.boundMs + grownMs',
   },
-  'the relation of timescales is taken to be exact': {
+  'the offset between timescales is assumed to be exact': {
     replace: 'interval.untilMs + boundsMs + relation.boundMs',
     by: 'interval.untilMs + boundsMs',
   },
-  'nothing is waited for where no relation is known': {
+  'there is no wait between unrelated timescales': {
     replace: 'startMs + longestMs(own.horizonMs, driftPpm) + boundsMs',
     by: 'startMs',
   },
@@ -50,45 +51,50 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
     replace: 'if (endMs > reached)',
     by: 'if (endMs > Number.POSITIVE_INFINITY)',
   },
-  'the horizon counts from the grant, not from when nodes were known here': {
+  'the horizon is measured from the grant instead of the last known presence': {
     replace: 'presentUntilMs(state, command, nodes) + newest.horizonMs',
     by: 'nowMs + newest.horizonMs',
   },
-  'half of the nodes are enough': {
+  'half of the nodes count as a majority': {
     replace: 'Math.floor(nodes.length / 2)',
     by: 'Math.floor((nodes.length - 1) / 2)',
   },
-  'a node is counted in another group as soon as it comes': {
+  'a node counts as present as soon as it joins another cluster': {
     replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
     by: '0 * longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
   },
-  'a node that joins does not wait for the bound': {
+  'the settling time of a joining node omits the clock bound': {
     replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
     by: 'longestMs(timing.rightHorizonMs, ',
   },
-  'a node that joins does not wait for drift': {
+  'the settling time of a joining node omits the clock drift': {
     replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
     by: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, 0 * timing.clockDriftPpmMax)',
   },
-  'a released right is extended': { replace: 'if (extended.released)', by: 'if (false)' },
-  'a release of any incarnation counts': { replace: 'if (life !== incarnation)', by: 'if (false)' },
-  'a right is forgotten when it ends': {
+  'a released right can be extended': { replace: 'if (extended.released)', by: 'if (false)' },
+  'a release from any incarnation is accepted': {
+    replace: 'if (life !== incarnation)',
+    by: 'if (false)',
+  },
+  'a right is discarded as soon as it ends': {
     replace: 'clearOf(state, known) > nowMs &&',
     by: 'known.untilMs > nowMs + 0 * clearOf(state, known) &&',
   },
-  'a permissive green is extended as a protected one': {
+  'a permissive green can be extended as a protected green': {
     replace: 'if (grant.permissive !== extended.permissive)',
     by: 'if (false)',
   },
-  'greens that yield are taken to stand with all': {
+  'every green is treated as permissive in the conflict check': {
     replace: 'table.allows(a.group, a.permissive, b.group, b.permissive)',
     by: 'table.allows(a.group, true, b.group, true)',
   },
 };
 
-/** Each broken rule is found in fewer worlds. */
+/** Maximum number of simulations per test. Every broken rule is detected in fewer. */
 const WORLDS_MAX = 4000;
-/** Finding one takes a second or two; processors are shared. */
+/**
+ * Timeout per test. Detection takes one or two seconds, but the CPU may be shared with other tests.
+ */
 const SABOTAGE_MS = 120_000;
 
 const copies: Copy[] = [];
@@ -105,7 +111,7 @@ const brokenBy = async (sabotage: Omit<Sabotage, 'file'>): Promise<House> => {
   };
 };
 
-describe('two conflicting groups are lit when', () => {
+describe('two conflicting signal groups are lit together when', () => {
   test.each(Object.entries(cases))(
     '%s',
     async (_, sabotage) => {

@@ -1,4 +1,4 @@
-/** Fixtures for tests of rights of way: commands, and states that they lead to. */
+/** Fixtures for right-of-way tests: commands and the states that they produce. */
 import { expect } from 'vitest';
 import {
   apply,
@@ -12,7 +12,7 @@ import { admissions } from './rights-place.ts';
 export const C = 200;
 export const H = 45_000;
 export const PPM = 1000;
-/** Twice the bound: the gap between conflicting rights of one timescale. */
+/** The minimum gap between conflicting rights on one timescale: twice the clock bound. */
 export const GAP = 2 * C;
 
 export type Kind<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -90,12 +90,13 @@ export const spans = (state: State) =>
 export const verdict = (state: State, command: Command) => problemsOf(state, command).join('; ');
 
 /**
- * The four nodes are members and have entered. The clock of term 1 shows true time from 1000 on.
+ * The four nodes are admitted and registered. The timescale of term 1 starts at 1000 ms and equals
+ * true time.
  */
 export const UP: readonly Command[] = [
   ...admissions,
   ...NODES.map((node) => enter(node)),
   open(1, 1000),
 ];
-/** `a` has a right until 10,000. */
+/** Signal group `a` has the right of way until 10,000 ms. */
 export const LIT = [...UP, grantAt(1000, [['a', 1000, 10_000]])];

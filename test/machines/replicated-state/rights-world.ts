@@ -1,9 +1,10 @@
 /**
- * A random world that tests the rules about rights of way: one shared intersection of four nodes,
- * two clusters that both would serve it, leaders' clocks that drift as fast as allowed, and lamps
- * that are lit whenever a holder could believe that they may be. The test measures true time, which
- * nobody in the world knows. Messages are honest, but may be late, repeated or lost. The rules are
- * a parameter, so that a copy with a deliberate fault can run in the same worlds.
+ * A randomised simulation that tests the right-of-way rules. It models one shared intersection with
+ * four nodes, two clusters that compete to serve it, leader clocks with the maximum allowed drift,
+ * and lamps that are lit whenever a holder could consider its right valid. Conflicts are measured
+ * in true time, which no simulated node knows. Messages are never forged, but may be delayed,
+ * duplicated or lost. The rules are a parameter, so that a copy with a deliberate fault can run in
+ * the same simulations.
  */
 import type * as DistrictState from '../../../machines/replicated-state/apply-command.ts';
 import type * as Rights from '../../../machines/replicated-state/right-of-way.ts';
@@ -17,36 +18,39 @@ export interface House {
   readonly rights: typeof Rights;
 }
 
-/** Number of steps in one world. */
+/** Number of steps in one simulation. */
 export const STEPS = 60;
 
-/** A cluster of the district: its replicated state and its present leader. */
+/** A cluster of the district: its replicated state and its current leader. */
 interface Group {
   readonly name: string;
   state: State;
   term: number;
   sinceMs: number;
   readonly clocks: Map<number, Clock>;
-  /** When the leader last knew each node to be here, in this term. */
+  /** For each node, the last true time in this term at which the leader knew it to be present. */
   seen: Record<string, number>;
 }
 
-/** One incarnation of a node. */
+/** A node and its current incarnation. */
 interface Life {
   readonly node: string;
   incarnation: number;
   group: Group;
   /**
-   * The cluster in which the node last settled, according to its store; and when it settles in this
-   * one.
+   * The cluster in which the node last settled, according to its store. `settlesMs` is the time at
+   * which the node settles in its current cluster.
    */
   record: string;
   settlesMs: number;
-  /** What it has released, by right. Nobody else knows before the release is committed. */
+  /**
+   * The end time of each right that the node has released. Other nodes learn of a release only when
+   * it is committed.
+   */
   cuts: Map<string, number>;
 }
 
-/** A lamp that may be lit. */
+/** A true-time interval during which a signal group may be lit. */
 interface Lit {
   readonly group: string;
   readonly permissive: boolean;
@@ -78,10 +82,12 @@ export class RightsWorld {
   readonly #lit = new Map<string, Lit>();
   readonly #letters: Letter[] = [];
   readonly #isAlone: boolean;
-  /** Whether chance favours faults: clocks drift apart, and whatever can go wrong does so soon. */
+  /**
+   * True if random choices favour the worst case: clocks drift apart and faults are more frequent.
+   */
   readonly #isUnkind: boolean;
   #nowMs = 0;
-  /** Accepted grants. A world without any proves nothing. */
+  /** Number of accepted grants. A simulation without grants passes trivially. */
   granted = 0;
 
   constructor(house: House, seed: number) {
@@ -108,7 +114,7 @@ export class RightsWorld {
     for (const life of this.#lives) this.#post(life.group, this.#enter(life), true);
   }
 
-  /** Runs this number of steps; returns what went wrong, if anything did. */
+  /** Runs the given number of steps. Returns a description of the first conflict, if any. */
   run(steps: number): string | undefined {
     for (let step = 0; step < steps; step += 1) {
       this.#pass();
@@ -118,7 +124,10 @@ export class RightsWorld {
     return this.#conflict();
   }
 
-  /** Lets some time pass; now and then exactly as much as a node needs to settle. */
+  /**
+   * Advances time by a random amount, or occasionally to the exact time at which all nodes have
+   * settled.
+   */
   #pass(): void {
     const soon = this.#lives.map(({ settlesMs }) => settlesMs).filter((ms) => ms > this.#nowMs);
     if (soon.length > 0 && this.#draw.chance(0.3)) this.#nowMs = Math.max(...soon);
@@ -149,7 +158,7 @@ export class RightsWorld {
     else this.#deliver();
   }
 
-  /** Puts a command into the log of a cluster, and lets all holders apply it at once. */
+  /** Appends a command to a cluster's log, and applies it on all holders immediately. */
   #append(at: Group, command: Command): boolean {
     const isSound = this.#house.state.problemsOf(at.state, command).length === 0;
     at.state = this.#house.state.apply(at.state, command);
@@ -159,13 +168,13 @@ export class RightsWorld {
     return true;
   }
 
-  /** A holder whose release is committed follows the log again. */
+  /** Clears a holder's local record of a release once the release is committed. */
   #forget(at: Group, { node, incarnation, term, group: of, fromMs }: Release): void {
     const life = this.#lives.find((one) => one.node === node && one.incarnation === incarnation);
     if (life?.group === at) life.cuts.delete(keyOf(at, { term, group: of, fromMs }));
   }
 
-  /** A command on its way to the log. It may be late, repeated or lost. */
+  /** Submits a command to a cluster. The command may be delayed, duplicated or lost. */
   #post(to: Group, command: Command, isPrompt = this.#draw.chance(0.3)): void {
     if (isPrompt) this.#append(to, command);
     const ratio = isPrompt ? (this.#isUnkind ? 0.8 : 0.3) : 0.9;
@@ -181,15 +190,18 @@ export class RightsWorld {
   }
 
   /**
-   * The rate of a clock. The worst case for one cluster is a slow first clock and fast later ones;
-   * the worst case for two is that all are slow and the nodes' own clocks are fast.
+   * Returns the rate of a leader's clock. With one cluster, the worst case is a slow first clock
+   * and fast later clocks. With two clusters, it is slow leader clocks and fast node clocks.
    */
   #rate(term: number): number {
     const worst = term === 1 || !this.#isAlone ? -1 : 1;
     return 1 + (this.#isUnkind ? worst : this.#draw.pick([-1, 1, 0.3])) * this.#drift;
   }
 
-  /** A new leader, whose clock is the next timescale. It may know an earlier one. */
+  /**
+   * Elects a new leader, whose clock defines the next timescale. `knows` selects the earlier
+   * timescale that the leader has an estimate of.
+   */
   #lead(at: Group, knows: 'newest' | 'any' | 'none'): void {
     const draw = this.#draw;
     const known = at.state.timescales ?? [];
@@ -230,12 +242,12 @@ export class RightsWorld {
     this.#see(life);
   }
 
-  /** The leader learns that the node is present. */
+  /** Records on the leader that the node is present. */
   #see({ group: at, node, ...life }: Life): void {
     if (life.settlesMs <= this.#nowMs && life.record === at.name) at.seen[node] = this.#nowMs;
   }
 
-  /** The best grant that the rules allow the leader: as early and as long as possible. */
+  /** Attempts random grants that start as early and last as long as the rules might allow. */
   #grant(at: Group): void {
     const draw = this.#draw;
     const clock = at.clocks.get(at.term) as Clock;
@@ -264,7 +276,7 @@ export class RightsWorld {
     }
   }
 
-  /** Another grant in the same command, as close to the first as the rules allow, or closer. */
+  /** Generates a second grant for the same command, at or below the minimum gap from the first. */
   #beside({ untilMs: endMs }: Grant, ends: readonly number[]): Grant {
     const draw = this.#draw;
     const fromMs = endMs + draw.pick([0, 1, 2]) * this.#timing.clockBoundMsMax;
@@ -295,32 +307,32 @@ export class RightsWorld {
     return { group: id, permissive, fromMs, untilMs: draw.pick(until) };
   }
 
-  /** The node crashes and restarts. Its lamp driver continues with its last sequence. */
+  /** Crashes and restarts a node. Its lamp driver continues with its last sequence. */
   #restart(life: Life): void {
     life.incarnation += 1;
     life.cuts = new Map();
     if (this.#isSettled(life)) this.#post(life.group, this.#enter(life));
   }
 
-  /** Nodes often move together. */
+  /** Selects the nodes that move to the other cluster, because nodes often move together. */
   #movers(life: Life): Life[] {
     if (this.#isAlone) return [];
     const others = this.#lives.filter((other) => other !== life && other.group === life.group);
     return [life, ...this.#draw.shuffle(others).slice(0, this.#draw.below(2))];
   }
 
-  /** The node moves to the other cluster, with a new incarnation. */
+  /** Moves a node to the other cluster, with a new incarnation. */
   #move(life: Life): void {
     life.incarnation += 1;
     life.cuts = new Map();
     life.group = this.#groups.find((other) => other !== life.group) as Group;
-    // By a clock that runs as fast as allowed.
+    // The node measures the settling time on a clock that is as fast as allowed.
     const waitMs = this.#house.rights.settlingMs(this.#timing) / (1 + this.#drift);
     life.settlesMs = life.record === life.group.name ? this.#nowMs : this.#nowMs + waitMs;
     if (this.#isSettled(life)) this.#post(life.group, this.#enter(life));
   }
 
-  /** The node says goodbye and returns. */
+  /** Simulates a node that leaves gracefully and rejoins. */
   #dismiss(life: Life): void {
     const { group: at, node } = life;
     this.#append(at, { kind: 'district.dismiss', node });
@@ -343,7 +355,8 @@ export class RightsWorld {
   }
 
   /**
-   * The longest that a holder could believe its rights to last, with an error of the whole bound.
+   * Records the longest intervals in which a holder could light its signal groups, assuming the
+   * maximum clock error.
    */
   #follow(life: Life): void {
     if (!this.#isFollowing(life)) return;
@@ -353,7 +366,7 @@ export class RightsWorld {
       const key = keyOf(at, interval);
       const clock = at.clocks.get(interval.term) as Clock;
       const endMs = Math.min(interval.untilMs, cuts.get(key) ?? Infinity);
-      if (endMs <= interval.fromMs) continue; // It is in no sequence, so no clock matters.
+      if (endMs <= interval.fromMs) continue; // An empty right is never lit.
       const untilMs = clock.when(endMs + boundMs);
       const who = `${node}.${incarnation} by ${key}`;
       const lit = this.#lit.get(who);
@@ -366,7 +379,8 @@ export class RightsWorld {
   }
 
   /**
-   * A holder releases the rest of a right: first it changes its lamps, then it tells the others.
+   * Releases the remainder of a right. The holder changes its lamps first, and then submits the
+   * release.
    */
   #release(life: Life): void {
     if (!this.#isFollowing(life)) return;
@@ -377,11 +391,12 @@ export class RightsWorld {
     if (cuts.has(key)) return;
     const clock = at.clocks.get(interval.term) as Clock;
     const boundMs = this.#timing.clockBoundMsMax;
-    // The earliest time that it could believe to be now. Its lamp is dark from then on.
+    // The holder's earliest possible estimate of the current time. Its lamp is off from then on.
     const shownMs = clock.at(this.#nowMs) - boundMs;
     const { fromMs, group: id, term } = interval;
     const lateMs = this.#draw.chance(0.5) ? 0 : this.#draw.next() * 500;
-    // A lamp driver follows the latest incarnation. A lamp that it has already lit stays on record.
+    // A lamp driver follows the latest incarnation. Intervals that it has already lit remain
+    // recorded.
     const lives = Array.from({ length: incarnation }, (_, k) => `${node}.${k + 1} by ${key}`);
     const shows = lives.flatMap((who) => this.#lit.get(who) ?? []);
     const hasBegun = shows.some((lit) => lit.fromMs <= this.#nowMs);
