@@ -1,6 +1,6 @@
 /**
- * Draws random intersections for tests of properties that hold for all of them: groups of all
- * kinds, conflicts, filter turns, and stages that pass the district check.
+ * Generates random intersections for property tests. They have signal groups of all kinds,
+ * conflicts, permissive turns and stages, and they pass district validation.
  */
 
 import type { Member } from '../../protocol/cluster/log-commands.ts';
@@ -30,7 +30,7 @@ const anyGroup = (random: Random, id: string): Group => {
   };
 };
 
-/** A stage with as many compatible groups as possible, chosen in random order. */
+/** Generates a stage from a random subset of mutually compatible signal groups. */
 const anyStage = (
   random: Random,
   { groups, conflicts, yields }: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
@@ -53,7 +53,7 @@ const anyStage = (
   return { id, green: ids(false), ...(permissive.length > 0 && { permissive }) };
 };
 
-/** An intersection that passes the district check. */
+/** Generates an intersection that passes district validation. */
 export const anyIntersection = (random: Random, id = 'x', node = 'n1'): Intersection => {
   const count = 2 + Math.floor(random() * 6);
   const groups = Array.from({ length: count }, (_, k) => anyGroup(random, `g${k}`));
@@ -82,13 +82,13 @@ export const anyIntersection = (random: Random, id = 'x', node = 'n1'): Intersec
     stages,
     ...(steps.length > 0 && { programs: [{ id: 'p', offsetS: 0, steps }] }),
   };
-  // Two conflicting groups must not both flash amber; the others stay as drawn.
+  // Conflicting signal groups must not both flash amber. If validation fails, drop `flash`.
   const isSound = checkIntersection(intersection).length === 0;
   if (isSound) return intersection;
   return { ...intersection, groups: groups.map(({ flash: _, ...group }) => group) };
 };
 
-/** Members of a district: a row of intersections, with links between some of them. */
+/** Generates the members of a district: up to six intersections with random links between them. */
 export const anyMembers = (random: Random): Member[] => {
   const count = 1 + Math.floor(random() * 6);
   return Array.from({ length: count }, (_, k) => ({

@@ -1,4 +1,7 @@
-/** Draws random timetables for random intersections, with greens that begin and end one by one. */
+/**
+ * Generates random timetables for random intersections. The signal groups of a stage can start and
+ * end their greens at different times.
+ */
 import { changeMs, keptBy, minGreenMs } from '../../machines/intersection-model/stage-sequence.ts';
 import type { Intersection, Stage, Timetable } from '../../protocol/district/district.ts';
 import { litBy } from '../../protocol/district/queries.ts';
@@ -9,7 +12,7 @@ type Row = Timetable['greens'][string][number];
 
 const seconds = (value: number): number => Math.round(value * 1000) / 1000;
 
-/** The intersection under fixed control, with a timetable that its lamps can follow. */
+/** Generates an intersection under fixed-time control with a valid timetable. */
 export const withTimetable = (random: Random): Intersection => {
   for (;;) {
     const intersection = anyIntersection(random);
@@ -38,7 +41,7 @@ const anyTimetable = (random: Random, intersection: Intersection): Timetable => 
     for (const id of litBy(stage)) {
       const group = groups.find((one) => one.id === id);
       const spareS = greenS - (group?.minGreenS ?? 0);
-      // Some begin later than the others, or end earlier.
+      // Some signal groups start their green later than the stage, or end it earlier.
       const lateS = keeps(k - 1, id) || random() < 0.5 ? 0 : (random() * spareS) / 2;
       const earlyS = keeps(k, id) || random() < 0.5 ? 0 : (random() * spareS) / 2;
       const endS = keeps(k, id) ? startS + greenS + changeS : startS + greenS - earlyS;

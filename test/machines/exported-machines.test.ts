@@ -1,4 +1,7 @@
-/** The exported machines are plain XState machines, whatever else runs in the process. */
+/**
+ * Tests that the exported machines remain plain XState machines, regardless of which other parts of
+ * the library run in the process.
+ */
 import { expect, test } from 'vitest';
 import { type AnyStateMachine, createMachine, StateMachine } from 'xstate';
 import * as library from '../../index.ts';
@@ -9,7 +12,10 @@ const machines = Object.values<unknown>(library).filter(
   (value): value is AnyStateMachine => value instanceof StateMachine,
 );
 
-/** The own properties of a machine, with the name of each method. XState binds its methods. */
+/**
+ * Lists a machine's own properties, with the function name of each method. XState binds its
+ * methods, so they are own properties.
+ */
 const shapeOf = (machine: AnyStateMachine): string[] =>
   Object.entries(machine).map(([key, value]) =>
     typeof value === 'function' ? `${key}: ${value.name}` : key,

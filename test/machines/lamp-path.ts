@@ -1,6 +1,7 @@
 /**
- * The path from a stage controller to its lamps: the real machine, the real driver and the safety
- * judge on one virtual clock, with late timers on both sides.
+ * Test harness for the path from a stage controller to its lamps. The real machine, the real lamp
+ * driver and the safety checker share one virtual clock, and the timers of both the node and the
+ * driver fire late.
  */
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
@@ -13,7 +14,7 @@ import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import type { Random } from './any-intersection.ts';
 import { only, Play } from './play.ts';
 
-/** A lamp driver, and the judge that checks everything it shows. */
+/** Creates a lamp driver and a safety checker that observes all of its lamp changes. */
 export const cabinetOf = (intersection: Intersection, lateMs: () => number = () => 0) => {
   const clock = new VirtualClock();
   const judge = createJudge([intersection]);
@@ -35,7 +36,7 @@ export const cabinetOf = (intersection: Intersection, lateMs: () => number = () 
   return { clock, driver, judge, changes: () => changes };
 };
 
-/** A node's stage controller and its cabinet on one clock, with late timers on both sides. */
+/** Connects a stage controller to a lamp driver on one virtual clock. Timers of both fire late. */
 export const lampPath = (intersection: Intersection, random: Random) => {
   const lateMs = () => 200 * random() ** 3;
   const cabinet = cabinetOf(intersection, lateMs);
@@ -50,7 +51,9 @@ export const lampPath = (intersection: Intersection, random: Random) => {
     return new Play(phasesMachine, input, { nowMs: clock.now(), lateMs });
   };
   let play = start();
-  /** Delivers the events; returns whether the driver refused any of them. */
+  /**
+   * Passes the emitted sequences to the lamp driver, and reports rejections back to the machine.
+   */
   const handOver = (said: readonly Emitted[]) => {
     for (const { notAfterMs, timelines } of only(said, 'lamps.show')) {
       counter += 1;

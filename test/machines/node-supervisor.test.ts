@@ -1,6 +1,6 @@
 /**
- * Any failure of a machine or an effect ends in fail-safe. An effect that was not provided is a
- * failure at start, and never silently ignored.
+ * Tests that any failure of a machine or an effect puts the node into fail-safe. A missing effect
+ * is a start-up failure and is never silently ignored.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
@@ -29,7 +29,7 @@ const input: NodeInput = {
   stored: nothingStored,
 };
 
-/** An effect that does nothing until it is told to fail. */
+/** A stub effect that does nothing, but throws when it receives a poisoned event. */
 const quiet = fromCallback<BusEvent>(({ receive }) => {
   receive((event) => {
     if (Object.keys(event).length > 100) throw new Error('never');
@@ -49,7 +49,7 @@ const effects = {
   sensors: quietOfNode,
 };
 
-/** An event that has nothing but its type. */
+/** Creates an event that throws when any property other than `type` is read. */
 const poison = (type: string) =>
   new Proxy(
     { type },
@@ -64,7 +64,7 @@ const poison = (type: string) =>
     },
   );
 
-/** The same node, sharing its intersection with another. */
+/** Returns the input of a node that shares its intersection with a second node. */
 const sharing = (): NodeInput => {
   const { node: _, ...intersection } = anyIntersection(seeded(1));
   const holders = intersection.groups.map(({ id }, k) => [id, k === 0 ? 'n2' : 'n1']);
@@ -84,19 +84,19 @@ const started = (given: Partial<typeof effects> = effects, from = input) => {
   return { actor, told, state: () => actor.getSnapshot().value };
 };
 
-test('a complete node runs', () => {
+test('a node with all effects provided runs', () => {
   expect(started().state()).toBe('running');
 });
 
 describe.each(Object.keys(effects))('the effect %s', (name) => {
-  test('that is not provided is reported as a failure at start', () => {
+  test('causes a start-up failure if it is not provided', () => {
     const { [name as keyof typeof effects]: _, ...others } = effects;
     const { state, told } = started(others);
     expect(state()).toBe('failSafe');
     expect(told.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
   });
 
-  test('that fails later ends in fail-safe', () => {
+  test('puts the node into fail-safe if it fails after start-up', () => {
     const { actor, state, told } = started();
     (actor.system.get(name) as AnyActorRef).send(poison('wire.send'));
     expect(state()).toBe('failSafe');
@@ -105,8 +105,8 @@ describe.each(Object.keys(effects))('the effect %s', (name) => {
 });
 
 describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
-  test('that fails puts the node into fail-safe, and stops all others', () => {
-    // A machine for shared intersections does nothing at others.
+  test('puts the node into fail-safe and stops all other actors if it fails', () => {
+    // The machines for shared intersections are inactive unless the intersection is shared.
     const isOfShared = ['holder', 'demand', 'witness'].includes(name);
     const { actor, state } = started(effects, isOfShared ? sharing() : input);
     for (const type of machine.events) {

@@ -1,4 +1,4 @@
-/** The test runner for machines notices a machine that never comes to rest. */
+/** Tests that the machine runner detects a timer loop that never advances time. */
 import { expect, test } from 'vitest';
 import { setup } from 'xstate';
 import type { Emitted } from '../../protocol/cluster/event.ts';
@@ -10,11 +10,11 @@ const waiting = (delayMs: number) =>
     states: { waiting: { after: { [delayMs]: { target: 'waiting', reenter: true } } } },
   });
 
-test('a machine that wakes itself at once, for ever, fails instead of hanging', () => {
-  expect(() => new Play(waiting(0), {}).pass(10)).toThrow('it spins at 0 ms');
+test('a machine that endlessly sets zero-delay timers fails instead of hanging', () => {
+  expect(() => new Play(waiting(0), {}).pass(10)).toThrow('timer loop at 0 ms');
 });
 
-test('a machine that waits a moment each time does not fail', () => {
+test('a machine that repeatedly sets a 1 ms timer does not fail', () => {
   const play = new Play(waiting(1), {});
   play.pass(5_000);
   expect(play.nowMs).toBe(5_000);

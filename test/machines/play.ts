@@ -1,6 +1,7 @@
 /**
- * Runs one machine as a pure function: sends it events, lets time pass, and returns what it emits.
- * It keeps the machine's delays and the instants at which it asked to be woken.
+ * Runs one machine as a pure function: sends it events, advances virtual time, and returns the
+ * events that it emits. The runner tracks the machine's delayed transitions and `clock.wake`
+ * timers.
  */
 import {
   type AnyStateMachine,
@@ -24,19 +25,22 @@ interface Timer {
   readonly event: Stepped;
 }
 
-/** A machine that wakes itself this often at one instant would never stop. */
+/**
+ * Maximum number of timers that may fire at one timestamp before the runner assumes an endless
+ * loop.
+ */
 const AT_ONCE_MAX = 1_000;
 
 export interface PlayOptions {
   readonly nowMs?: number;
-  /** How late the next alarm is. */
+  /** Returns how late the next `clock.wake` timer fires, in milliseconds. */
   readonly lateMs?: () => number;
 }
 
 export class Play<M extends AnyStateMachine> {
   nowMs: number;
   snapshot: SnapshotFrom<M>;
-  /** Everything emitted so far, with its instant. */
+  /** All events emitted so far, with their timestamps. */
   readonly told: { atMs: number; event: Emitted }[] = [];
   readonly #machine: M;
   readonly #lateMs: () => number;
@@ -52,14 +56,14 @@ export class Play<M extends AnyStateMachine> {
     this.#take(actions);
   }
 
-  /** Sends one event now; returns what the machine emits. */
+  /** Sends one event at the current time, and returns the events that the machine emits. */
   hear(event: Unstamped<EventFrom<M>>): Emitted[] {
     this.#said = [];
     this.#step(event as unknown as Stepped);
     return this.#said;
   }
 
-  /** Lets time pass, with every delay and alarm that falls due; returns everything emitted. */
+  /** Advances time and fires every timer that is due. Returns the events that the machine emits. */
   pass(ms: number): Emitted[] {
     this.#said = [];
     const untilMs = this.nowMs + ms;
@@ -68,7 +72,7 @@ export class Play<M extends AnyStateMachine> {
       const { atMs, event } = next;
       this.#timers = this.#timers.filter((timer) => timer !== next);
       atOnce = atMs > this.nowMs ? 1 : atOnce + 1;
-      if (atOnce > AT_ONCE_MAX) throw new Error(`it spins at ${this.nowMs} ms: ${event.type}`);
+      if (atOnce > AT_ONCE_MAX) throw new Error(`timer loop at ${this.nowMs} ms: ${event.type}`);
       this.nowMs = Math.max(this.nowMs, atMs);
       this.#step(event);
     }
@@ -76,7 +80,7 @@ export class Play<M extends AnyStateMachine> {
     return this.#said;
   }
 
-  /** Lets time pass while the process stands still, so that nothing can happen. */
+  /** Advances time without firing timers, to simulate a paused process. */
   stall(ms: number): void {
     this.nowMs += ms;
   }
@@ -128,7 +132,7 @@ export class Play<M extends AnyStateMachine> {
   }
 }
 
-/** The message as received from `from`. */
+/** Adds the envelope fields of a message received from the node `from`. */
 export const heard = <M extends Message>(from: string, message: M, incarnation = 1) => ({
   ...message,
   from,
@@ -137,19 +141,19 @@ export const heard = <M extends Message>(from: string, message: M, incarnation =
   bytes: 100,
 });
 
-/** The messages among the emitted events, with their receivers. */
+/** Returns the outgoing messages among the emitted events, with their recipients. */
 export const sent = (said: readonly Emitted[]) =>
   said.flatMap((event) =>
     event.type === 'wire.send' ? [{ to: event.to, message: event.message }] : [],
   );
 
-/** The emitted events of one type. */
+/** Filters the emitted events by type. */
 export const only = <T extends Emitted['type']>(
   said: readonly Emitted[],
   type: T,
 ): Only<Emitted, T>[] => said.filter((event): event is Only<Emitted, T> => event.type === type);
 
-/** The types of the emitted events; for messages, the message's own type. */
+/** Returns the types of the emitted events. For `wire.send`, returns the message type instead. */
 export const typesOf = (said: readonly Emitted[]): string[] =>
   said.map((event) => (event.type === 'wire.send' ? event.message.type : event.type));
 

@@ -1,6 +1,6 @@
 /**
- * Tables of tests for one machine: rows of given, event and expected result. A number among the
- * steps lets this many milliseconds pass.
+ * Table-driven tests for one machine. Each row has setup steps, one step under test, and the
+ * expected result. A step is either an event or a number of milliseconds to advance.
  */
 import { expect, test } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
@@ -10,27 +10,27 @@ import type { Play } from './play.ts';
 export type Step<M extends AnyStateMachine> = Parameters<Play<M>['hear']>[0] | number;
 
 export interface Row<M extends AnyStateMachine> {
-  /** The sentence that the row proves, and the title of its test. */
+  /** The statement that the row proves. Used as the test name. */
   readonly proves: string;
   readonly given?: readonly Step<M>[];
   readonly when: Step<M>;
-  /** Everything emitted, in order. Fields that are left out may have any value. */
+  /** All expected emitted events, in order. Omitted fields match any value. */
   readonly says?: readonly object[];
   readonly state?: unknown;
   readonly context?: object;
 }
 
-/** Takes one step; returns what the machine emits. */
+/** Runs one step, and returns the events that the machine emits. */
 export const take = <M extends AnyStateMachine>(play: Play<M>, step: Step<M>): Emitted[] =>
   typeof step === 'number' ? play.pass(step) : play.hear(step);
 
-/** Takes several steps; returns what the machine emits in the last one. */
+/** Runs several steps, and returns the events that the machine emits in the last step. */
 export const takeAll = <M extends AnyStateMachine>(
   play: Play<M>,
   steps: readonly Step<M>[],
 ): Emitted[] => steps.reduce<Emitted[]>((_, step) => take(play, step), []);
 
-/** One test for each row. `start` returns the machine before the `given` steps. */
+/** Defines one test per row. `start` returns the machine in its state before the `given` steps. */
 export const prove = <M extends AnyStateMachine>(
   start: () => Play<M>,
   rows: readonly Row<M>[],
@@ -47,10 +47,10 @@ export const prove = <M extends AnyStateMachine>(
   }
 };
 
-/** An expected message to one peer or to all. */
+/** Creates the expected `wire.send` event for a message to one peer or to all peers. */
 export const sends = (to: string, message: object) => ({ type: 'wire.send', to, message });
 
-/** Whether a context is plain JSON: unchanged when written and read again. */
+/** Returns true if a value is plain JSON, so that it survives serialisation unchanged. */
 export const isPlain = (value: unknown): boolean => {
   if (typeof value === 'number') return Number.isFinite(value);
   if (value === null || typeof value !== 'object') {

@@ -32,7 +32,9 @@ const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
 
 const UNKNOWN_EVENT = 'test.unknown';
 
-/** A machine with another statechart and the actions and guards of the given machine. */
+/**
+ * Creates a machine with a different statechart and the actions and guards of the given machine.
+ */
 const rewire = (
   { implementations: { actions, guards } }: AnyStateMachine,
   config: Parameters<typeof createMachine>[0],
@@ -47,7 +49,10 @@ const run = (original: AnyStateMachine, { kind, name, eventType }: Use): void =>
   transition(machine, initialTransition(machine)[0], { type });
 };
 
-/** Whether `assertEvent` rejects the event. Other errors come from the missing context and payload. */
+/**
+ * Returns true if `assertEvent` rejects the event. Other errors are ignored, because they result
+ * from the missing context and payload.
+ */
 const isRejected = (machine: AnyStateMachine, use: Use): boolean => {
   try {
     run(machine, use);
@@ -119,7 +124,7 @@ describe('a miswired action or guard', () => {
       busy: { type: 'parallel' as const, states: { left: {}, right: { entry: 'noteVoters' } } },
       found: `noteVoters on ${OTHER}`,
     },
-    { where: 'at the start', idle: { entry: 'noteVoters' }, found: 'noteVoters on xstate.init' },
+    { where: 'at start-up', idle: { entry: 'noteVoters' }, found: 'noteVoters on xstate.init' },
     {
       where: 'on an eventless transition',
       idle: { always: { target: 'busy', actions: 'noteVoters' } },
@@ -135,7 +140,7 @@ describe('a miswired action or guard', () => {
       idle: { on: { [OTHER]: { guard: and(['isVoter', not('isTransfer')]) } } },
       found: `isTransfer on ${OTHER}`,
     },
-  ])('is found $where', ({ idle, busy = {}, found }) => {
+  ])('is detected $where', ({ idle, busy = {}, found }) => {
     const machine = rewire(electionMachine, {
       id: 'miswired',
       initial: 'idle',

@@ -1,4 +1,4 @@
-/** Computes, from a statechart, the event types with which each named action and guard can run. */
+/** Analyses a statechart to find the event types with which each named action and guard can run. */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 
 /** The event type of an eventless transition, which can follow any event. */
@@ -16,7 +16,9 @@ const descendantsOf = (node: AnyStateNode): AnyStateNode[] =>
 const ancestorsOf = (node: AnyStateNode): AnyStateNode[] =>
   node.parent ? [node.parent, ...ancestorsOf(node.parent)] : [];
 
-/** The names in an action or guard reference, including the operands of `and`, `or` and `not`. */
+/**
+ * Returns the names in an action or guard reference, including operands of `and`, `or` and `not`.
+ */
 const namesIn = (reference: unknown): string[] => {
   if (typeof reference === 'string') return [reference];
   if (Array.isArray(reference)) return reference.flatMap(namesIn);
@@ -27,7 +29,9 @@ const namesIn = (reference: unknown): string[] => {
   return isObject && 'type' in reference ? namesIn(reference.type) : [];
 };
 
-/** The descendants that are entered with a state when the targets are known (SCXML, appendix D). */
+/**
+ * Returns the descendants that are entered with a state for the given targets (SCXML, appendix D).
+ */
 const enteredBelow = (node: AnyStateNode, targets: readonly AnyStateNode[]): AnyStateNode[] => {
   if (node.type === 'history') throw new Error(`${node.id}: history states are not supported`);
   const children = Object.values(node.states);
@@ -39,14 +43,16 @@ const enteredBelow = (node: AnyStateNode, targets: readonly AnyStateNode[]): Any
   return entered.flatMap((child) => [child, ...enteredBelow(child, targets)]);
 };
 
-/** The states that a transition can exit and enter. Both lists may be too long, never too short. */
+/**
+ * Returns the states that a transition can exit and enter. Both lists may be over-approximations.
+ */
 const statesChangedBy = ({ source, target = [], reenter }: AnyTransitionDefinition) => {
   if (target.length === 0) return { exited: [], entered: [] };
   const contains = (node: AnyStateNode) => target.every((one) => ancestorsOf(one).includes(node));
   const isInternal = !reenter && target.every((one) => [one, ...ancestorsOf(one)].includes(source));
   const { root } = source.machine;
   const domain = isInternal ? source : (ancestorsOf(source).find(contains) ?? root);
-  // Of the children of a compound state, only the one that contains the source can be active.
+  // In a compound state, only the child that contains the source can be active.
   const active = [source, ...ancestorsOf(source)];
   const mayBeActive = (node: AnyStateNode) =>
     [node, ...ancestorsOf(node)].every(
@@ -62,7 +68,7 @@ const statesChangedBy = ({ source, target = [], reenter }: AnyTransitionDefiniti
   };
 };
 
-/** Every use of a named action or guard: in a transition, on entry or on exit. */
+/** Lists every use of a named action or guard in a transition, on entry or on exit. */
 export const listUses = ({ root }: AnyStateMachine): Use[] => {
   const states = [root, ...descendantsOf(root)];
   const uses = (kind: Use['kind'], references: unknown, eventType: string): Use[] =>

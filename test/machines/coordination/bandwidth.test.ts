@@ -1,5 +1,5 @@
 /**
- * Compares the green bands with those that a search over all offsets finds
+ * Compares the computed green bands with the result of an exhaustive search over all offsets
  * (`exhaustive-bandwidth.ts`).
  */
 import { describe, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import type { District } from '../../../protocol/district/whole-district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { bestWorth, type Lit, measured, type Street, type Widths } from './exhaustive-bandwidth.ts';
 
-/** The least accepted part of the optimum. */
+/** Minimum acceptable fraction of the optimal bandwidth. */
 const SHARE = 0.95;
 const SEEDS = Array.from({ length: 10 }, (_, k) => k + 1);
 
@@ -49,8 +49,9 @@ const found = ({ cycleS, lights }: Street, ratio: number) =>
   );
 
 /**
- * The objectives: the sum of both bands; that of Little, Kelson and Gartner (1981), where the way
- * back has less weight and must have at least that part of the way out; and the way out alone.
+ * Objective functions. `sum` adds both bandwidths. `weighted` follows Little, Kelson and Gartner
+ * (1981): the inbound band has less weight, and must be at least `ratio` times the outbound band.
+ * If the outbound band alone scores higher, that score is used.
  */
 const sum = ({ out, back }: Widths) => out + back;
 const weighted =
@@ -59,7 +60,7 @@ const weighted =
     Math.max(out, Math.min(out, back / ratio) + ratio * back);
 
 describe('on ten random streets', () => {
-  test.each(SEEDS)('the two bands together are at least 95 % of the widest (seed %i)', (seed) => {
+  test.each(SEEDS)('the total bandwidth is at least 95 % of the optimum (seed %i)', (seed) => {
     const street = anyStreet(seed);
     const { offsetsS, outS, backS } = found(street, 1);
     const here = measured(street, offsetsS);
@@ -68,15 +69,18 @@ describe('on ten random streets', () => {
     expect(here.back).toBeGreaterThan(backS - 0.2);
   });
 
-  test.each(SEEDS)('the same holds where the way back has half the traffic (seed %i)', (seed) => {
-    const street = anyStreet(seed);
-    const here = measured(street, found(street, 0.5).offsetsS);
-    const best = bestWorth(street, weighted(0.5));
-    expect(weighted(0.5)(here)).toBeGreaterThanOrEqual(SHARE * best);
-  });
+  test.each(SEEDS)(
+    'the weighted bandwidth is near the optimum with half the traffic inbound (seed %i)',
+    (seed) => {
+      const street = anyStreet(seed);
+      const here = measured(street, found(street, 0.5).offsetsS);
+      const best = bestWorth(street, weighted(0.5));
+      expect(weighted(0.5)(here)).toBeGreaterThanOrEqual(SHARE * best);
+    },
+  );
 });
 
-describe('on the shipped arterial', () => {
+describe('on the bundled arterial', () => {
   const checked = checkDistrict(arterial);
   const district = (checked as { district: District }).district;
   const state = {
@@ -89,7 +93,7 @@ describe('on the shipped arterial', () => {
     })),
   };
 
-  /** The traffic along it, by the movements in the file, and when it has green. */
+  /** Builds the arterial's travel times and through greens from the district file and a plan. */
   const streetOf = (plan: Plan): Street => {
     let atS = 0;
     const lights = district.intersections.map(({ id, groups, stages }, k) => {
@@ -117,7 +121,7 @@ describe('on the shipped arterial', () => {
     return { cycleS: plan.cycleS, lights };
   };
 
-  test('the two bands together are at least 95 % of the widest', () => {
+  test('the total bandwidth is at least 95 % of the optimum', () => {
     const plan = buildPlan(state, 'p');
     const street = streetOf(plan);
     const here = measured(
@@ -127,7 +131,7 @@ describe('on the shipped arterial', () => {
     expect(sum(here)).toBeGreaterThanOrEqual(SHARE * bestWorth(street, sum));
   });
 
-  test('the same holds with the splits of the filed plan', () => {
+  test('the total bandwidth is also near the optimum with the splits of the configured plan', () => {
     const filed = district.plans[0] as Plan;
     const { cycleS } = filed;
     const placed = filed.intersections.flatMap(({ id, splits }) => {
@@ -158,7 +162,7 @@ test('a one-way street has a band as wide as its shortest green', () => {
   expect(widestBand(stops, 60).offsetsS).toEqual([45, 18]);
 });
 
-test('an intersection that is always green in one direction does not narrow that band', () => {
+test('an intersection that is always green in one direction does not narrow the band in that direction', () => {
   const green = (fromS: number, lengthS: number) => ({ fromS, lengthS });
   const stops = [
     { out: green(0, 30), outS: 0, back: green(0, 30), backS: 0 },

@@ -1,4 +1,4 @@
-/** Shows that the leader, and no other node, proposes a plan, and when it does. */
+/** Tests that only the leader proposes plans, and when it proposes them. */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { nextPlan, releasedPlan } from '../../../machines/coordination/plan-selection.ts';
@@ -32,7 +32,7 @@ const planOf = (count: number): Plan =>
     absences: [],
   });
 
-/** A node that applies committed entries, and counts. */
+/** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */
 const played = (...filed: FiledPlan[]) => {
   const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
   let index = 0;
@@ -57,7 +57,7 @@ const ids = (plans: readonly Plan[]) =>
   plans.map(({ intersections }) => intersections.map(({ id }) => id).join(' '));
 
 describe('a plan is proposed', () => {
-  test('once an entry of the leader’s own term is committed, and not before (Raft 5.4.2)', () => {
+  test('only after an entry of the leader’s own term is committed (Raft 5.4.2)', () => {
     const { commit, elect, pass } = played();
     commit(admit(1));
     expect(elect('n1', 2)).toEqual([]);
@@ -75,7 +75,7 @@ describe('a plan is proposed', () => {
     expect(ids(pass(timing.retryMs))).toEqual(['x1 x2']);
   });
 
-  test('again when the proposal was not committed', () => {
+  test('again if the previous proposal was not committed', () => {
     const { commit, elect, pass } = played();
     commit(admit(1));
     elect('n1');
@@ -86,7 +86,7 @@ describe('a plan is proposed', () => {
     expect(pass(60_000)).toEqual([]);
   });
 
-  test('from the district file if it has all intersections that are there, and otherwise computed', () => {
+  test('from the district file if that plan covers all current intersections, and is computed otherwise', () => {
     const filed = { ...planOf(2), id: 'rush-hour' };
     const { commit, elect, pass } = played(filed);
     commit(admit(1));
@@ -106,7 +106,7 @@ describe('a plan is proposed', () => {
     expect(ids([computed as Plan])).toEqual(['x1 x2 x3']);
   });
 
-  test('without any problem, even if the filed plan has some', () => {
+  test('that is valid even if the configured plan is invalid', () => {
     const sound = planOf(2);
     const filed = { ...sound, cycleS: sound.cycleS + 1 };
     const { commit, elect } = played(filed);
@@ -128,9 +128,9 @@ describe('no plan is proposed', () => {
   });
 
   test.each([
-    ['another is elected', { type: 'election.elected', leader: 'n2', term: 2 }],
-    ['it has lost the office', { type: 'election.lost', term: 1, reason: 'silence' }],
-  ] as const)('any more when %s', (_, event) => {
+    ['another node is elected', { type: 'election.elected', leader: 'n2', term: 2 }],
+    ['the node has lost leadership', { type: 'election.lost', term: 1, reason: 'silence' }],
+  ] as const)('after %s', (_, event) => {
     const { play, commit, elect, pass } = played();
     elect('n1');
     commit(opened);
@@ -146,7 +146,7 @@ describe('no plan is proposed', () => {
     expect(pass(10_000)).toEqual([]);
   });
 
-  test('when a node returns and the plan still covers it', () => {
+  test('when a node rejoins and the active plan still covers it', () => {
     const { play, commit, elect, pass } = played();
     const state = { voters: [], members, plan: planOf(2) };
     play.hear({ type: 'replica.restored', index: 5, term: 1, state });
@@ -158,7 +158,7 @@ describe('no plan is proposed', () => {
   });
 });
 
-/** The first split of each intersection lasts a second more, and so does the cycle. */
+/** Returns the plan with its cycle and each intersection's first split extended by one second. */
 const longer = ({ id, cycleS, intersections }: Plan): Plan => ({
   id,
   cycleS: cycleS + 1,
@@ -168,10 +168,10 @@ const longer = ({ id, cycleS, intersections }: Plan): Plan => ({
   })),
 });
 
-describe('an operator’s plan', () => {
+describe('an operator plan', () => {
   const filed = { ...planOf(1), id: 'usual' };
   const own = { ...longer(filed), id: 'own' };
-  /** A leader under an operator's plan. */
+  /** Starts a leader whose active plan is the given operator plan. */
   const governed = (plan: Plan) => {
     const district = played(filed);
     district.commit(admit(1));
@@ -183,7 +183,7 @@ describe('an operator’s plan', () => {
     return district;
   };
 
-  test('is replaced by the leader’s choice as soon as it is given back', () => {
+  test('is replaced by the plan that the leader selects as soon as it is released', () => {
     const { commit, pass } = governed(own);
     const [chosen] = commit({ kind: 'plan.adopt', plan: releasedPlan(own) });
     expect(chosen).toMatchObject({ cycleS: filed.cycleS, id: expect.stringMatching(/^usual\.t1/) });
@@ -191,7 +191,7 @@ describe('an operator’s plan', () => {
     expect(pass(600_000)).toEqual([]);
   });
 
-  test('that the leader would choose too stays when it is given back', () => {
+  test('stays active after its release if the leader would select the same plan', () => {
     const { commit, pass } = governed({ ...filed, id: 'same' });
     expect(commit({ kind: 'plan.adopt', plan: releasedPlan({ ...filed, id: 'same' }) })).toEqual(
       [],
@@ -199,7 +199,7 @@ describe('an operator’s plan', () => {
     expect(pass(600_000)).toEqual([]);
   });
 
-  test('that was given back under a leader who failed is replaced by the next one', () => {
+  test('that was released under a failed leader is replaced by the next leader', () => {
     const { commit, elect } = played(filed);
     commit(admit(1));
     commit({ kind: 'plan.adopt', plan: releasedPlan(own) });
@@ -208,7 +208,7 @@ describe('an operator’s plan', () => {
   });
 });
 
-describe('the plan of a corridor', () => {
+describe('a corridor plan', () => {
   const filed = { ...planOf(1), id: 'usual' };
   const shared = { ...longer(filed), id: 'corridor:ring.1' };
   const HALF_AN_HOUR_MS = 1_800_000;
@@ -221,13 +221,13 @@ describe('the plan of a corridor', () => {
     return district;
   };
 
-  test('ends after half an hour in which nobody renews it, and the leader chooses again', () => {
+  test('expires after half an hour without renewal, and the leader selects a new plan', () => {
     const { pass } = governed();
     expect(pass(HALF_AN_HOUR_MS - 60_000)).toEqual([]);
     expect(pass(120_000)).toMatchObject([{ cycleS: filed.cycleS, id: 'usual.t1.2' }]);
   });
 
-  test('stays for as long as it is renewed', () => {
+  test('stays active as long as it is renewed', () => {
     const { commit, pass } = governed();
     for (const number of [2, 3, 4]) {
       expect(pass(HALF_AN_HOUR_MS - 60_000)).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Compares cycle and splits with Webster's formulas where these apply, and checks the plans of
- * random districts.
+ * Compares cycle lengths and splits with Webster's formulas where they apply, and validates the
+ * plans of random districts.
  */
 import { describe, expect, test } from 'vitest';
 import { websterCycle, websterSplits } from '../../../machines/coordination/cycle-and-splits.ts';
@@ -24,7 +24,7 @@ const group = (id: string, lanes: readonly string[], rest: Partial<Group> = {}):
   ...rest,
 });
 
-/** Two streets that cross: `a` on two lanes, `b` on one. */
+/** Two crossing streets: signal group `a` has two lanes, and `b` has one. */
 const crossing: Intersection = {
   id: 'x',
   node: 'n',
@@ -47,30 +47,30 @@ const splitsOf = (intersection: Intersection, of: Record<string, number>, cycleS
     ),
   );
 
-describe('the cycle', () => {
-  test('is (1.5 L + 5) / (1 − Y): here with 12 s of lost time and flow ratios of 0.3 and 0.25', () => {
+describe('the cycle length', () => {
+  test('is (1.5 L + 5) / (1 − Y) for 12 s of lost time and flow ratios of 0.3 and 0.25', () => {
     const cycleS = websterCycle(crossing, crossing.stages, flows({ a: 1080, b: 450 }));
     expect(cycleS).toBeCloseTo((1.5 * 12 + 5) / (1 - 0.3 - 0.25), 6);
   });
 
-  test('stays within its bounds whatever the traffic', () => {
+  test('stays within its bounds for any traffic volume', () => {
     expect(websterCycle(crossing, crossing.stages, flows({}))).toBe(40);
     expect(websterCycle(crossing, crossing.stages, flows({ a: 3600, b: 1800 }))).toBe(120);
   });
 });
 
 describe('the splits', () => {
-  test('are in proportion to the flow ratios, apart from changes and start-up losses', () => {
+  test('are proportional to the flow ratios, excluding intergreen times and start-up lost time', () => {
     const { A, B } = splitsOf(crossing, { a: 1080, b: 450 }, 65);
     expect(A).toBeCloseTo(6 + (53 * 0.3) / 0.55, 2);
     expect(B).toBeCloseTo(6 + (53 * 0.25) / 0.55, 2);
   });
 
-  test('leave a stage its minimum green when hardly any traffic needs it', () => {
+  test('give a stage its minimum green when it has almost no traffic', () => {
     expect(splitsOf(crossing, { a: 1080, b: 5 }, 65)['B']).toBe(10);
   });
 
-  test('follow the observed use of green where a lane lets fewer vehicles go than described', () => {
+  test('follow the measured green utilisation if a lane discharges fewer vehicles than configured', () => {
     const of = new Map([
       ['a', flow(1080, 0.1)],
       ['b', flow(225, 0.25)],
@@ -84,7 +84,7 @@ describe('the splits', () => {
     );
   });
 
-  test('count a lane once where groups share it and are green together', () => {
+  test('count a lane once if it is shared by signal groups that are green together', () => {
     const shared = { ...crossing, groups: [...crossing.groups, group('a-right', ['a2'])] };
     const stages = [
       { id: 'A', green: ['a', 'a-right'] },
@@ -94,7 +94,7 @@ describe('the splits', () => {
     expect(one).toEqual(splitsOf(crossing, { a: 1080, b: 450 }, 65));
   });
 
-  test('give a turning group the protected green that it needs beside its permissive one', () => {
+  test('give a turning movement the protected green that it needs in addition to its permissive green', () => {
     const turning: Intersection = {
       ...crossing,
       groups: [...crossing.groups, group('turn', ['a3'])],
@@ -112,7 +112,7 @@ describe('the splits', () => {
   });
 });
 
-describe('the stages', () => {
+describe('stage selection', () => {
   const both: Intersection = {
     ...crossing,
     groups: [group('e', ['e1']), group('w', ['w1']), group('left', ['w2']), group('b', ['b1'])],
@@ -131,15 +131,15 @@ describe('the stages', () => {
   };
   const needed = (of: Record<string, number>) => neededStages(both, flows(of)).map(({ id }) => id);
 
-  test('omit one whose groups have green in others, if that leaves more green', () => {
+  test('omits a stage whose signal groups are served by other stages, if that saves green time', () => {
     expect(needed({ e: 500, w: 500, left: 100, b: 500 })).toEqual(['both', 'west', 'cross']);
   });
 
-  test('keep it if its groups need it', () => {
+  test('keeps a stage that its signal groups need', () => {
     expect(needed({ e: 900, w: 100, left: 20, b: 300 })).toContain('both');
   });
 
-  test('serve every group that has a stage at all', () => {
+  test('serves every signal group that belongs to a stage', () => {
     for (let seed = 0; seed < 300; seed += 1) {
       const random = seeded(seed);
       const intersection = anyIntersection(random);
@@ -153,7 +153,7 @@ describe('the stages', () => {
   });
 });
 
-describe('any district with any flows', () => {
+describe('a random district with random flows', () => {
   const cases = Array.from({ length: 200 }, (_, seed) => {
     const random = seeded(seed);
     const members = anyMembers(random);
@@ -178,7 +178,7 @@ describe('any district with any flows', () => {
     return { seed, members, state, measured, plan: buildPlan(state, 'p', measured) };
   });
 
-  test('gets a plan that passes the check of plans, with all minimum greens and changes', () => {
+  test('gets a valid plan that respects all minimum greens and intergreen times', () => {
     for (const { seed, members, plan } of cases) {
       const intersections = members.flatMap(({ intersection }) => intersection ?? []);
       expect({ seed, problems: checkPlan(plan, intersections) }).toEqual({ seed, problems: [] });
@@ -193,14 +193,14 @@ describe('any district with any flows', () => {
     }
   });
 
-  test('gets the same plan whatever the order of its members', () => {
+  test('gets the same plan regardless of the order of its members', () => {
     for (const { members, measured, plan } of cases.slice(0, 50)) {
       const state = { voters: [], members: [...members].reverse() };
       expect(buildPlan(state, 'p', measured)).toEqual(plan);
     }
   });
 
-  test('gets a lower expected delay, over all districts, than by plans made without flows', () => {
+  test('gets a plan with less expected delay than a plan without flows, summed over all districts', () => {
     let [before, after] = [0, 0];
     for (const { state, measured, plan } of cases) {
       before += expectedDelayS(state, buildPlan(state, 'q'), measured) ?? 0;
@@ -232,15 +232,15 @@ describe('the expected delay of a plan', () => {
   const costOf = (plan: ReturnType<typeof planOf>, of: Record<string, number>) =>
     expectedDelayS(state, plan, new Map([['x', flows(of)]])) ?? Number.NaN;
 
-  test('is Webster’s delay of even arrivals when there is hardly any traffic', () => {
+  test('equals Webster’s uniform delay when there is almost no traffic', () => {
     expect(costOf(planOf(36), { a: 1 })).toBeCloseTo((0.5 * 60 * 0.5 ** 2) / 1, 1);
   });
 
-  test('grows without limit where traffic exceeds the capacity', () => {
+  test('is very high when demand exceeds capacity', () => {
     expect(costOf(planOf(35), { a: 2160 })).toBeGreaterThan(90);
   });
 
-  test('is unknown where there is no traffic', () => {
+  test('is null when there is no traffic', () => {
     expect(expectedDelayS(state, planOf(35), new Map())).toBeNull();
   });
 });

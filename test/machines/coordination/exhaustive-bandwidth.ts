@@ -1,15 +1,18 @@
 /**
- * Finds the widest bands of a street by trying all offsets, second by second, and measures bands by
- * sending vehicles. It is the reference for `bandwidth.test.ts`, and shares no code with the
- * machines.
+ * Reference implementation for `bandwidth.test.ts` that shares no code with the machines. Finds the
+ * widest green bands of a street by trying all offsets in one-second steps, and measures bands by
+ * simulating vehicle departures.
  */
 
-/** When a light turns green in its cycle, and for how long. In seconds. */
+/** Start of a green within the cycle and its duration, in seconds. */
 export type Lit = readonly [fromS: number, lengthS: number];
 
 export interface Street {
   readonly cycleS: number;
-  /** For both directions: the green, and the travel time from or to the first light. */
+  /**
+   * For each traffic light and direction: the green, and the travel time from or to the first
+   * light.
+   */
   readonly lights: readonly {
     readonly out: Lit;
     readonly outS: number;
@@ -25,10 +28,13 @@ export interface Widths {
 
 const modulo = (value: number, by: number) => ((value % by) + by) % by;
 
-/** The interval at which vehicles are sent. In seconds. */
+/** Interval between simulated departures, in seconds. */
 const TICK_S = 0.05;
 
-/** The longest period of a cycle in which every departure meets green all the way. */
+/**
+ * Measures the bandwidth in each direction: the longest period in which every departing vehicle
+ * meets green at all lights.
+ */
 export const measured = ({ cycleS, lights }: Street, offsets: readonly number[]): Widths => {
   const ticks = Math.round(cycleS / TICK_S);
   const longest = (isThrough: (atS: number) => boolean) => {
@@ -43,12 +49,12 @@ export const measured = ({ cycleS, lights }: Street, offsets: readonly number[])
     modulo(atS - fromS - (offsets[k] ?? 0), cycleS) < lengthS;
   return {
     out: longest((atS) => lights.every(({ out, outS }, k) => isGreen(out, k, atS + outS))),
-    // By arrival at the first light, which these vehicles reach last.
+    // Inbound vehicles are indexed by arrival time at the first light, which they reach last.
     back: longest((atS) => lights.every(({ back, backS }, k) => isGreen(back, k, atS - backS))),
   };
 };
 
-/** Pieces of a cycle with begin and end, none across its end. */
+/** Intervals within a cycle, as start and end. No interval wraps around the end of the cycle. */
 type Pieces = readonly (readonly [number, number])[];
 
 const piecesOf = (fromS: number, lengthS: number, cycleS: number): Pieces => {
@@ -80,9 +86,9 @@ const widest = (pieces: Pieces, cycleS: number): number => {
 };
 
 /**
- * The greatest `worth` of any offsets in whole seconds. `worth` must not fall when bands widen:
- * branches that cannot beat the best result are skipped, and coarse steps are tried first to find a
- * good one early.
+ * Returns the maximum of `objective` over all offsets in whole seconds, by branch and bound.
+ * `objective` must not decrease as bands widen. Coarse steps are tried first to find a good bound
+ * early.
  */
 export const bestWorth = (street: Street, worth: (widths: Widths) => number): number =>
   [9, 3, 1].reduce((best, stepS) => tried(street, worth, { stepS, best }), 0);

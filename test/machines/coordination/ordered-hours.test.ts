@@ -1,4 +1,7 @@
-/** A timetable by order: at every minute of a week the plan that a list of switchings gives. */
+/**
+ * Tests operator timetables: at every minute of the week, the plan that is due must be the plan of
+ * the most recent switch.
+ */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { withOrderedHours } from '../../../machines/coordination/ordered-hours.ts';
@@ -24,7 +27,7 @@ const filed = [
   plan('night', { from: '22:00', to: '05:00', days: ['mon', 'holiday'] }),
 ];
 
-/** The plan that is due, as the leader chooses it. */
+/** Returns the id of the plan that is due, using the same rule as the leader. */
 const dueAt = (plans: readonly FiledPlan[], minute: number, today: string, yesterday: string) => {
   const days = { today: [today], yesterday: [yesterday] };
   const due = plans.flatMap(({ id, hours }) => {
@@ -46,7 +49,9 @@ const workdays: Timetable = {
   ],
 };
 
-/** What a clerk would write down: the last switching before this minute, in this week or the last. */
+/**
+ * Reference implementation: returns the plan of the most recent switch, searching back one week.
+ */
 const written = ({ week, tables }: Timetable, day: number, minute: number): string | undefined => {
   for (let back = 0; back <= 7; back += 1) {
     const table = tables.find(({ number }) => number === week[(day - back + 14) % 7]);
@@ -60,8 +65,8 @@ const written = ({ week, tables }: Timetable, day: number, minute: number): stri
   return undefined;
 };
 
-describe('an ordered timetable', () => {
-  test('gives each minute of the week the plan of the last switching', () => {
+describe('an operator timetable', () => {
+  test('selects the plan of the most recent switch at every minute of the week', () => {
     const plans = withOrderedHours(filed, workdays);
     const wrong: string[] = [];
     for (let k = 0; k < 7 * 1440; k += 1) {
@@ -73,14 +78,14 @@ describe('an ordered timetable', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('leaves holidays the hours of the district file', () => {
+  test('keeps the hours from the district file on holidays', () => {
     const plans = withOrderedHours(filed, workdays);
     expect(dueAt(plans, 1400, 'holiday', 'mon')).toBe('night');
     expect(dueAt(plans, 450, 'holiday', 'mon')).toBeUndefined();
   });
 });
 
-test('the leader follows it, and the district file again afterwards', () => {
+test('the leader follows an operator timetable, and returns to the district file when it is removed', () => {
   const member = { node: 'n1', store: 's1', links: [], intersection: { ...crossroads, id: 'x1' } };
   const state: State = { voters: [], members: [member] };
   const choice = { state, term: 1, count: 1, minute: null, reports: [], absences: [] };
@@ -106,7 +111,10 @@ test('the leader follows it, and the district file again afterwards', () => {
     }
     return follow(play.hear({ type: 'replica.committed', index, term: 1, command, state: known }));
   };
-  /** Ids of the plans that the leader adopts, at noon on a Monday. */
+  /**
+   * Answers clock requests with noon on a Monday, commits proposals, and returns the adopted plan
+   * ids.
+   */
   const follow = (said: ReturnType<typeof play.hear>): string[] => {
     const asked = only(said, 'clock.ask').length > 0;
     const told = asked

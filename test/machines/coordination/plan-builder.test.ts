@@ -1,5 +1,5 @@
 /**
- * Shows that every district gets a plan that can be run: splits add up to the cycle, and offsets
+ * Tests that every district gets a valid plan: splits add up to the cycle length, and offsets
  * follow the travel times of the links.
  */
 import { describe, expect, test } from 'vitest';
@@ -61,13 +61,13 @@ const link = (from: string, to: string, seconds: number): Link => ({
   speedMps: 10,
 });
 
-describe('any district', () => {
+describe('a random district', () => {
   const plans = Array.from({ length: 1000 }, (_, seed) => {
     const members = anyMembers(seeded(seed));
     return { seed, members, plan: buildPlan(stateOf(members), 'p') };
   });
 
-  test('gets a plan that passes the check of plans', () => {
+  test('gets a plan that passes validation', () => {
     for (const { seed, members, plan } of plans) {
       const intersections = members.flatMap(({ intersection }) => intersection ?? []);
       expect({ seed, problems: checkPlan(plan, intersections) }).toEqual({ seed, problems: [] });
@@ -75,7 +75,7 @@ describe('any district', () => {
     }
   });
 
-  test('gets splits that add up to the cycle, none below the minimum of its stage', () => {
+  test('gets splits that add up to the cycle length and respect the minimum of each stage', () => {
     for (const { members, plan } of plans) {
       for (const { id, splits } of plan.intersections) {
         const intersection = members.find((one) => one.intersection?.id === id)?.intersection;
@@ -89,14 +89,14 @@ describe('any district', () => {
     }
   });
 
-  test('gets the same plan whatever the order of its members', () => {
+  test('gets the same plan regardless of the order of its members', () => {
     for (const { members, plan } of plans.slice(0, 100)) {
       expect(buildPlan(stateOf([...members].reverse()), 'p')).toEqual(plan);
     }
   });
 });
 
-test('splits are in proportion to the greens of the intersection’s own program', () => {
+test('splits are proportional to the greens of the intersection’s own program', () => {
   const plan = buildPlan(stateOf([member(crossroads('x', [30, 10]))]), 'p');
   expect(plan).toMatchObject({
     cycleS: 50,
@@ -111,14 +111,14 @@ test('splits are in proportion to the greens of the intersection’s own program
   });
 });
 
-test('the busiest intersection determines the cycle, and the others’ greens are stretched to it', () => {
+test('the busiest intersection determines the cycle length, and greens elsewhere are extended to fill it', () => {
   const state = stateOf([member(crossroads('x', [30, 10])), member(crossroads('y', [5, 5]))]);
   const [, y] = buildPlan(state, 'p').intersections;
   expect(y?.splits.map(({ splitS }) => splitS)).toEqual([25, 25]);
 });
 
 describe('offsets', () => {
-  test('are the travel times from the first intersection, so that a platoon meets green', () => {
+  test('equal the travel times from the first intersection, so that a platoon arrives on green', () => {
     const state = stateOf([
       member(crossroads('x'), [link('x', 'y', 12), link('y', 'x', 12)]),
       member(crossroads('y'), [link('y', 'z', 10)]),
@@ -127,7 +127,7 @@ describe('offsets', () => {
     expect(buildPlan(state, 'p').intersections.map(({ offsetS }) => offsetS)).toEqual([0, 12, 22]);
   });
 
-  test('start again after a full cycle', () => {
+  test('wrap around after a full cycle', () => {
     const state = stateOf([
       member(crossroads('x', [15, 15]), [link('x', 'y', 95)]),
       member(crossroads('y', [15, 15])),

@@ -1,4 +1,7 @@
-/** Changes of a plan by order: what was ordered stands, the rest fills the cycle, and the plan is sound. */
+/**
+ * Tests operator changes to a plan: the requested values are applied, the other splits fill the
+ * rest of the cycle, and the result is valid.
+ */
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
 import { changedPlan } from '../../../machines/coordination/plan-changes.ts';
@@ -22,15 +25,15 @@ const plan = (a: number, b: number, offsetS = 50): Plan => {
 };
 const splitsOf = ({ intersections: [one] }: Plan) => one?.splits.map(({ splitS }) => splitS);
 
-describe('a changed plan', () => {
-  test('gives an ordered split, and the rest of the cycle to the others', () => {
+describe('a modified plan', () => {
+  test('uses the requested split and gives the rest of the cycle to the other stages', () => {
     const splits = [{ intersection: 'x1', stage: first, splitS: 25 }];
     const changed = changedPlan(plan(40, 30), { offsets: [], splits }, [place]);
     expect(splitsOf(changed)).toEqual([25, 45]);
     expect(changed.cycleS).toBe(70);
   });
 
-  test('shares a new cycle beyond the minimums as before, and keeps the offset within it', () => {
+  test('distributes the time above the minimums in the same proportions in a new cycle, and wraps the offset', () => {
     const leasts = place.stages.map((stage) => stageSecondsMin(place, stage));
     const [leastA = 0, leastB = 0] = leasts;
     const before = plan(leastA + 20, leastB + 10, 25);
@@ -40,7 +43,7 @@ describe('a changed plan', () => {
     expect(short.intersections[0]?.offsetS).toBe(5);
   });
 
-  test('has a new name at each change', () => {
+  test('gets a new id with each change', () => {
     const next = (known: Plan) => changedPlan(known, NOTHING, [place]);
     const once = next(plan(40, 30));
     expect([once.id, next(once).id]).toEqual(['rush+1', 'rush+2']);
@@ -50,7 +53,7 @@ describe('a changed plan', () => {
     expect([long.id.length, long.id.slice(-3)]).toEqual([64, 'x+1']);
   });
 
-  test('shows by its problems that there is no room for the minimums', () => {
+  test('fails validation if the cycle has no room for the minimum splits', () => {
     const splits = [{ intersection: 'x1', stage: first, splitS: 68 }];
     const changed = changedPlan(plan(40, 30), { offsets: [], splits }, [place]);
     expect(checkPlan(changed, [place])).toMatchObject([
@@ -58,7 +61,7 @@ describe('a changed plan', () => {
     ]);
   });
 
-  test('is sound at any intersection when the cycle has room', () => {
+  test('is valid at any intersection if the cycle is long enough', () => {
     for (let seed = 1; seed <= 200; seed += 1) {
       const random = seeded(seed);
       const intersection = anyIntersection(random, 'x1', 'n1');

@@ -1,6 +1,6 @@
 /**
- * Random sets of plans with hours, over a day: the leader adopts a plan when the hours demand
- * another than the one in force, and never otherwise.
+ * Simulates one day with random sets of time-of-day plans. The leader must adopt a plan exactly
+ * when the plan that is due differs from the active plan.
  *
  * @module-tag long
  */
@@ -15,7 +15,7 @@ import { seeded } from '../../transport/seeded-random.ts';
 import { only, Play } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
-/** In minutes since midnight. */
+/** Converts `HH:MM` to minutes since midnight. */
 const minutesOf = (time: string) => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
 const isWithin = ({ from, to }: NonNullable<FiledPlan['hours']>, minute: number): boolean => {
   const [begin, end] = [minutesOf(from), minutesOf(to)];
@@ -43,7 +43,7 @@ const computed = nextPlan({
   absences: [],
 });
 
-/** The computed plan with a cycle that is longer by `moreS`. */
+/** Returns the computed plan with its cycle extended by `moreS` seconds. */
 const longer = (id: string, moreS: number): Plan => ({
   id,
   cycleS: computed.cycleS + moreS,
@@ -54,8 +54,8 @@ const longer = (id: string, moreS: number): Plan => ({
 });
 
 /**
- * The leader of one intersection through a day from midnight, with disks that take up to
- * `diskMsMax`. Returns the plans that were adopted, and the one in force after each minute.
+ * Simulates the leader of one intersection for a day, starting at midnight. Disk writes take up to
+ * `diskMsMax`. Returns the adopted plans and the active plan after each minute.
  */
 const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000) => {
   const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
@@ -78,7 +78,7 @@ const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000)
     minute = Math.floor(play.nowMs / MINUTE_MS) % DAY;
     take(play.hear({ type: 'clock.told', minute }));
   };
-  /** Lets time pass in small steps, so that nothing is answered late. */
+  /** Advances time in small steps, so that every request is answered promptly. */
   const pass = (untilMs: number) => {
     while (play.nowMs < untilMs) {
       take(play.pass(Math.min(timing.retryMs, untilMs - play.nowMs)));
@@ -99,13 +99,13 @@ const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000)
   return { adopted, inForce };
 };
 
-/** The plan that is demanded at `minute`. */
+/** Returns the plan that is due at `minute`. */
 const demanded = (filed: readonly FiledPlan[], minute: number): Plan =>
   filed.find(({ hours }) => hours && isWithin(hours, minute)) ??
   filed.find(({ hours }) => !hours) ??
   computed;
 
-/** How often another plan is demanded within a day, the first one included. */
+/** Counts how often the plan that is due changes during a day, including the initial plan. */
 const changesOf = (filed: readonly FiledPlan[]): number => {
   const plans = Array.from({ length: DAY }, (_, minute) => demanded(filed, minute));
   return plans.filter((plan, k) => !isSame(plans[k - 1], plan)).length;
@@ -114,7 +114,10 @@ const changesOf = (filed: readonly FiledPlan[]): number => {
 const clockTime = (minute: number): string =>
   [Math.floor(minute / 60) % 24, minute % 60].map((part) => `${part}`.padStart(2, '0')).join(':');
 
-/** Few contents, names and hours, so that many are equal, overlap or have no length. */
+/**
+ * Generates plans from few timings, ids and hours, so that duplicates, overlaps and empty periods
+ * are common.
+ */
 const anyPlans = (draw: () => number): FiledPlan[] =>
   Array.from({ length: 1 + Math.floor(draw() * 5) }, () => {
     const plan = longer('abc'[Math.floor(draw() * 3)] ?? 'a', Math.floor(draw() * 3));
@@ -124,7 +127,7 @@ const anyPlans = (draw: () => number): FiledPlan[] =>
     return { ...plan, hours: { from: clockTime(from), to: clockTime(to % DAY) } };
   });
 
-describe('over a day, a leader adopts as many plans as the hours demand', () => {
+describe('over one day, a leader adopts no more plans than the plan hours require', () => {
   test.each(Array.from({ length: 8 }, (_, k) => k + 1))('with random plans (seed %i)', (seed) => {
     const draw = seeded(seed);
     const filed = anyPlans(draw);
@@ -135,7 +138,7 @@ describe('over a day, a leader adopts as many plans as the hours demand', () => 
     }
   });
 
-  test('with a plan with hours that is a copy of the plan of the day', () => {
+  test('with a time-of-day plan that is identical to the default plan', () => {
     const day = longer('day', 0);
     const rush = { ...day, id: 'rush', hours: { from: '07:00', to: '09:00' } };
     const { adopted } = lead([day, rush], seeded(1));

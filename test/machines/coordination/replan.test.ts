@@ -1,7 +1,4 @@
-/**
- * Shows when measured traffic or the time of day makes a leader propose another plan, and when it
- * does not.
- */
+/** Tests when measured traffic or the time of day causes the leader to propose a new plan. */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { nextPlan } from '../../../machines/coordination/plan-selection.ts';
@@ -36,7 +33,7 @@ const planOf = (id: string, term = 1): Plan => ({
 });
 const hourly = (id: string, from: string, to: string): FiledPlan => {
   const { cycleS, intersections } = planOf(id);
-  // Each has a cycle of its own, so that they can be told apart.
+  // Each plan has a different cycle length, so that the plans are distinguishable.
   const moreS = id.length;
   return {
     id,
@@ -57,8 +54,8 @@ const plansIn = (said: readonly Emitted[]): Plan[] =>
   );
 
 /**
- * Node n1, which leads a district of two intersections with the plan `plan`. Its proposals are
- * committed at once.
+ * Starts node n1 as the leader of a district with two intersections and the active plan `plan`. Its
+ * proposals are committed immediately.
  */
 const leading = (plan: Plan | undefined, ...filed: FiledPlan[]) => {
   const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
@@ -84,7 +81,7 @@ const leading = (plan: Plan | undefined, ...filed: FiledPlan[]) => {
     commit,
     pass: (ms: number) => take(play.pass(ms)),
     hour: (minute: number) => take(play.hear({ type: 'clock.told', minute })),
-    /** Both intersections report their traffic once a minute, for so many minutes. */
+    /** Reports the flows of both intersections once a minute for the given number of minutes. */
     measure: (minutes: number, a: number, b: number, from = 'n2') => {
       const flows = [
         { group: 'a', perHour: a, used: 0 },
@@ -105,12 +102,12 @@ const begun = () => {
   expect(led.proposed).toHaveLength(1);
   return led;
 };
-/** The first split of each intersection. */
+/** Returns the first split of each intersection. */
 const firsts = (plan: Plan | undefined) =>
   plan?.intersections.map(({ splits }) => splits[0]?.splitS ?? 0);
 
 describe('measured traffic', () => {
-  test('leads to another plan if that saves clearly, and at least five minutes after the last change', () => {
+  test('triggers a new plan if that clearly reduces delay and the last change was at least five minutes ago', () => {
     const led = begun();
     led.measure(5, 1100, 60);
     expect(led.proposed).toHaveLength(1);
@@ -125,7 +122,7 @@ describe('measured traffic', () => {
     expect(led.proposed).toHaveLength(3);
   });
 
-  test('changes nothing if it stays about the same', () => {
+  test('does not change the plan while it stays roughly constant', () => {
     const led = begun();
     led.measure(6, 1100, 60);
     expect(led.proposed).toHaveLength(2);
@@ -134,7 +131,7 @@ describe('measured traffic', () => {
     expect(led.proposed).toHaveLength(2);
   });
 
-  test('changes nothing if the reporting node does not serve the intersection', () => {
+  test('is ignored if the reporting node does not serve the intersection', () => {
     const led = begun();
     const flows = [{ group: 'a', perHour: 1100, used: 0 }];
     for (let k = 0; k < 20; k += 1) {
@@ -147,13 +144,13 @@ describe('measured traffic', () => {
     expect(led.proposed).toHaveLength(1);
   });
 
-  test('changes no operator’s plan', () => {
+  test('does not replace an operator plan', () => {
     const led = leading(planOf('operator'));
     led.measure(30, 1100, 60);
     expect(led.proposed).toEqual([]);
   });
 
-  test('changes the filed plan, which is only the starting point', () => {
+  test('replaces the configured plan, which is only the initial plan', () => {
     const { hours: _, ...filed } = hourly('rush', '00:00', '01:00');
     const led = leading(undefined, filed);
     led.pass(2 * timing.retryMs);
@@ -161,7 +158,7 @@ describe('measured traffic', () => {
     expect(led.proposed.map(({ id }) => id)).toEqual(['rush.t2.1', 'measured.t2.2']);
   });
 
-  test('still counts after an election: the next leader keeps the plan it finds', () => {
+  test('still applies after an election: the new leader keeps the measured plan', () => {
     const led = leading(planOf('measured.t1.7'));
     led.pass(10 * MINUTE);
     expect(led.proposed).toEqual([]);
@@ -180,7 +177,7 @@ describe('measured traffic', () => {
   });
 });
 
-describe('a plan with hours', () => {
+describe('a time-of-day plan', () => {
   const morning = hourly('morning', '07:00', '09:30');
   const night = hourly('night', '22:00', '05:00');
   const names = (led: ReturnType<typeof leading>) =>
@@ -205,7 +202,7 @@ describe('a plan with hours', () => {
     expect(names(led)).toEqual(['', 'morning', '', 'night', '']);
   });
 
-  test('is proposed at once by a leader that is elected within its hours', () => {
+  test('is proposed immediately by a leader that is elected during its hours', () => {
     const play = new Play(coordinationMachine, { id: 'n1', timing, filed: [morning] });
     play.hear({ type: 'replica.restored', index: 1, term: 1, state: { voters: [], members } });
     const asked = play.hear({ type: 'election.elected', leader: 'n1', term: 2 });
@@ -220,7 +217,7 @@ describe('a plan with hours', () => {
     expect(plansIn(said)).toMatchObject([{ id: 'morning.t2.1', cycleS: morning.cycleS }]);
   });
 
-  test('stays through its hours whatever is measured, and a plan by measurements follows it', () => {
+  test('stays active during its hours regardless of traffic, and is followed by a measured plan', () => {
     const led = leading(undefined, morning);
     led.pass(2 * timing.retryMs);
     led.hour(at(8));
@@ -231,7 +228,7 @@ describe('a plan with hours', () => {
     expect(names(led).at(-1)).toBe('measured');
   });
 
-  test('is not preceded by a plan from measurements that would last for a moment', () => {
+  test('is not preceded by a measured plan that would be active only briefly', () => {
     const led = leading(undefined, morning);
     led.pass(2 * timing.retryMs);
     for (let minute = at(6, 54); minute < at(7); minute += 1) {
@@ -242,7 +239,7 @@ describe('a plan with hours', () => {
     expect(names(led)).toEqual(['', 'morning']);
   });
 
-  test('does not replace an operator’s plan', () => {
+  test('does not replace an operator plan', () => {
     const led = leading(planOf('operator'), morning);
     led.pass(2 * timing.retryMs);
     for (let hour = 6; hour < 12; hour += 1) {
@@ -252,7 +249,7 @@ describe('a plan with hours', () => {
     expect(led.proposed).toEqual([]);
   });
 
-  test('is needed for the leader to ask for the time of day', () => {
+  test('must be configured for the leader to request the time of day', () => {
     const led = begun();
     led.pass(10 * MINUTE);
     const asked = led.play.told.filter(({ event }) => event.type === 'clock.ask');

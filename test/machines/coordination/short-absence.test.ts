@@ -1,4 +1,7 @@
-/** An intersection that is away for some minutes changes nobody else's plan. */
+/**
+ * Tests that an intersection that is absent for a few minutes does not change the plan of the other
+ * intersections.
+ */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { isSame, nextPlan } from '../../../machines/coordination/plan-selection.ts';
@@ -12,7 +15,10 @@ import { crossroads } from '../signal-control/two-stage-intersection.ts';
 const timing = lan();
 const MINUTE = 60_000;
 
-/** The third intersection needs the longest cycle, so that the others' depends on it. */
+/**
+ * Creates member `k`. The third intersection needs the longest cycle, so it determines the common
+ * cycle length.
+ */
 const member = (k: number): Member => ({
   node: `n${k}`,
   store: `s${k}`,
@@ -34,7 +40,7 @@ const plan = computedFor(members, 't1.1');
 const admit = (one: Member): Command => ({ kind: 'district.admit', ...one });
 const dismiss = (node: string): Command => ({ kind: 'district.dismiss', node });
 
-/** Node n1 in a district of three intersections that runs by `inForce`. */
+/** Starts node n1 in a district with three intersections and the active plan `activePlan`. */
 const district = (inForce: Plan, ...filed: FiledPlan[]) => {
   const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
   const adopted: Plan[] = [];
@@ -56,7 +62,7 @@ const district = (inForce: Plan, ...filed: FiledPlan[]) => {
     commit({ kind: 'term.open', leader });
     pass(MINUTE / 2);
   };
-  /** Lets time pass in small steps, so that each proposal is committed before it is repeated. */
+  /** Advances time in small steps, so that each proposal is committed before it is retried. */
   const pass = (ms: number) => {
     const untilMs = play.nowMs + ms;
     while (play.nowMs < untilMs) take(play.pass(timing.retryMs / 2));
@@ -70,12 +76,12 @@ const district = (inForce: Plan, ...filed: FiledPlan[]) => {
   return { adopted, commit, elect, pass };
 };
 
-describe('an intersection whose node is restarted', () => {
+describe('an intersection whose node restarts', () => {
   test.each([
     ['computed', plan],
-    ['an operator’s', { ...plan, id: 'operator' }],
+    ['operator-defined', { ...plan, id: 'operator' }],
     ['measured', { ...plan, id: 'measured.t1.1' }],
-  ])('returns to the plan in force, which is %s', (_, inForce) => {
+  ])('returns to the active plan (%s)', (_, inForce) => {
     const { adopted, commit, elect, pass } = district(inForce);
     elect('n1');
     commit(dismiss('n3'));
@@ -88,7 +94,7 @@ describe('an intersection whose node is restarted', () => {
     expect(isSame(adopted[0], plan)).toBe(true);
   });
 
-  test('does so under another leader too, whose election changes no plan either', () => {
+  test('returns to the active plan under a new leader, and the election does not change the plan', () => {
     const { adopted, commit, elect, pass } = district(plan);
     elect('n3');
     elect('n1');
@@ -101,7 +107,7 @@ describe('an intersection whose node is restarted', () => {
     expect(adopted.map(({ id }) => id)).toEqual([plan.id]);
   });
 
-  test('does so when it comes and goes again, while others are away', () => {
+  test('returns to the active plan after repeated restarts while other nodes are absent', () => {
     const { adopted, commit, elect, pass } = district(plan);
     elect('n1');
     commit(dismiss('n3'));
@@ -117,7 +123,7 @@ describe('an intersection whose node is restarted', () => {
     expect(isSame(adopted[1], plan)).toBe(true);
   });
 
-  test('gets a new plan with all others if it returns with another description', () => {
+  test('triggers a new district plan if it returns with a different description', () => {
     const { adopted, commit, elect, pass } = district(plan);
     elect('n1');
     commit(dismiss('n3'));
@@ -132,8 +138,8 @@ describe('an intersection whose node is restarted', () => {
   });
 });
 
-describe('an intersection that is taken out', () => {
-  test('leaves the others a plan of their own after ten minutes', () => {
+describe('removing an intersection', () => {
+  test('triggers a new plan for the remaining intersections after ten minutes', () => {
     const { adopted, commit, elect, pass } = district(plan);
     elect('n1');
     commit(dismiss('n3'));
@@ -147,7 +153,7 @@ describe('an intersection that is taken out', () => {
     expect(adopted).toHaveLength(1);
   });
 
-  test('changes nothing where the district file has a plan', () => {
+  test('does not change a plan from the district file', () => {
     const { adopted, commit, elect, pass } = district(
       { ...plan, id: 'day.t1.1' },
       {
@@ -162,7 +168,7 @@ describe('an intersection that is taken out', () => {
   });
 });
 
-test('a leader whose district file has another plan adopts it when everybody is there', () => {
+test('a leader whose district file has a different plan adopts it once all nodes are present', () => {
   const { adopted, commit, elect, pass } = district(plan, {
     ...plan,
     id: 'new',

@@ -1,7 +1,7 @@
 /**
- * A protected green that becomes permissive passes through amber and red wherever a movement starts
- * that it then yields to: in every sequence, in a plan without a longer cycle, and in what the page
- * and the planners know of it.
+ * Tests that a protected green passes through amber and red before it becomes permissive, if a
+ * movement that it must yield to starts at that stage change. The rule must hold in every sequence,
+ * must not lengthen a plan's cycle, and must be reflected in the web UI and in the planners.
  */
 import { describe, expect, test } from 'vitest';
 import { greenWindows, stageWindows } from '../../../machines/coordination/green-windows.ts';
@@ -24,7 +24,10 @@ const group = (id: string, redClearanceS = 1): Group => {
   return { id, kind: 'vehicle', minGreenS: 5, maxGreenS: 60, amberS: 3, redClearanceS };
 };
 
-/** A left turn that leads: protected with its own street, then it yields to the oncoming one. */
+/**
+ * Creates an intersection with a leading left turn, which is first protected and then yields to
+ * oncoming traffic.
+ */
 const leading = (redClearanceS = 1): Intersection => ({
   id: 'x',
   node: 'n1',
@@ -46,16 +49,16 @@ const leading = (redClearanceS = 1): Intersection => ({
 const [arrow, both, side] = leading().stages as [Stage, Stage, Stage];
 
 test.each([
-  ['the oncoming street starts', arrow, both, ['left']],
-  ['nothing starts', arrow, { id: 'a', green: ['same'], permissive: ['left'] }, []],
-  ['it has yielded before', both, both, []],
-  ['it becomes protected', both, arrow, []],
-  ['it ends', arrow, side, []],
-] as const)('where %s, the protected green that cannot go on is known', (_, from, to, lost) => {
+  ['oncoming traffic starts', arrow, both, ['left']],
+  ['no other movement starts', arrow, { id: 'a', green: ['same'], permissive: ['left'] }, []],
+  ['the turn was already permissive', both, both, []],
+  ['the turn becomes protected', both, arrow, []],
+  ['the turn ends', arrow, side, []],
+] as const)('identifies the signal groups that lose protection when %s', (_, from, to, lost) => {
   expect(losingProtection(leading(), from as Stage, to as Stage)).toEqual(lost);
 });
 
-test('the turn shows amber and red, and the oncoming street waits until it is clear', () => {
+test('the turn shows amber and red, and oncoming traffic waits for the clearance', () => {
   const now: Green = { stage: arrow, fromMs: 0, untilMs: 10_000 };
   const fromMs = now.untilMs + changeMs(leading(), arrow, both);
   const next: Green = { stage: both, fromMs, untilMs: fromMs + 10_000 };
@@ -72,8 +75,8 @@ test('the turn shows amber and red, and the oncoming street waits until it is cl
   expect(story('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
 });
 
-/** Plays sequences as they are, without a driver that could correct them. */
-test('no sequence between any two stages lets a protected green go on against who starts', () => {
+/** Checks the raw sequences, without a lamp driver that could correct them. */
+test('no stage change continues a protected green while a movement that it yields to starts', () => {
   let lost = 0;
   for (let seed = 0; seed < 300; seed += 1) {
     const intersection = anyIntersection(seeded(seed));
@@ -105,8 +108,8 @@ test('no sequence between any two stages lets a protected green go on against wh
   expect(lost).toBeGreaterThan(50);
 });
 
-describe('a plan made before this rule', () => {
-  /** Exactly the minimum of each stage, and 10 s more for the first. */
+describe('a plan that has no extra time for ending the protected green', () => {
+  /** Every split is the minimum for its stage, except that the first is 10 s longer. */
   const plan: Plan = {
     id: 'p',
     cycleS: 37,
@@ -123,7 +126,7 @@ describe('a plan made before this rule', () => {
     ],
   };
 
-  test('is still valid, and keeps its cycle: the change comes out of the green that ends', () => {
+  test('is valid and keeps its cycle, because the intergreen time is taken from the ending green', () => {
     expect(checkIntersection(leading())).toEqual([]);
     expect(checkPlan(plan, [leading()])).toEqual([]);
     const splits = leading().stages.map((stage, k) => {
@@ -133,7 +136,7 @@ describe('a plan made before this rule', () => {
     expect(greenInStepMs(state, { splits, place: 0, startMs: 0 })).toBe(19_000 - 4_000);
   });
 
-  test('shows the amber on the page, and two greens to whoever coordinates', () => {
+  test('shows the amber in the web UI, and gives coordination two separate green windows', () => {
     const strip = plannedStrip(
       leading(),
       ['left'],
@@ -157,6 +160,6 @@ describe('a plan made before this rule', () => {
   });
 });
 
-test('without a red clearance there is still a second of red before the permissive green', () => {
+test('without a red clearance, one second of red still precedes the permissive green', () => {
   expect(changeMs(leading(0), arrow, both)).toBe(4_000);
 });

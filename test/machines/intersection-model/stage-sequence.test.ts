@@ -1,7 +1,7 @@
 /**
- * The lamp driver accepts every sequence that the signal controller sends, and none lights anything
- * unsafe: for random intersections and every pair of their stages, and through long runs in which
- * timers come late, the driver is lost and nodes restart.
+ * Tests that the lamp driver accepts every sequence that the stage controller sends, and that no
+ * sequence is unsafe. Covers every pair of stages of random intersections, and long runs with late
+ * timers and node restarts.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -21,7 +21,7 @@ import { cabinetOf, lampPath } from '../lamp-path.ts';
 const INTERSECTIONS = 150;
 const RUN_MS = 240_000;
 
-test('the random intersections are valid, and of many kinds', () => {
+test('the random intersections are valid and varied', () => {
   const drawn = Array.from({ length: INTERSECTIONS }, (_, seed) => anyIntersection(seeded(seed)));
   expect(drawn.flatMap(checkIntersection)).toEqual([]);
   expect(
@@ -35,7 +35,7 @@ test('the random intersections are valid, and of many kinds', () => {
   ).toBeGreaterThan(30);
 });
 
-test('the driver accepts every pair of stages in sequence, and the safety judge agrees', () => {
+test('the driver accepts the sequence for every pair of stages, and the safety checker finds no violation', () => {
   for (let seed = 0; seed < INTERSECTIONS; seed += 1) {
     const intersection = anyIntersection(seeded(seed));
     for (const from of intersection.stages) {
@@ -78,7 +78,7 @@ test('every timeline ends in red, soon after the last green', () => {
   }
 });
 
-test('no stage is green for less than its minimum or, without a plan, more than its maximum', () => {
+test('the maximum green of a stage is never less than its minimum green', () => {
   for (let seed = 0; seed < INTERSECTIONS; seed += 1) {
     const intersection = anyIntersection(seeded(seed));
     for (const stage of intersection.stages) {
@@ -90,7 +90,7 @@ test('no stage is green for less than its minimum or, without a plan, more than 
 });
 
 describe('a long run with late timers', () => {
-  test('shows nothing unsafe, is never rejected, and gives every stage its green', () => {
+  test('has no safety violations or rejected sequences, and keeps changing stages', () => {
     for (let seed = 0; seed < 40; seed += 1) {
       const random = seeded(seed);
       const intersection = anyIntersection(random);
@@ -104,7 +104,7 @@ describe('a long run with late timers', () => {
     }
   });
 
-  test('goes on safely if the node restarts, or the driver was left flashing', () => {
+  test('continues safely after the node restarts or the driver falls back to flashing', () => {
     for (let seed = 100; seed < 130; seed += 1) {
       const random = seeded(seed);
       const path = lampPath(anyIntersection(random), random);

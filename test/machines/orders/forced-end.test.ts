@@ -1,4 +1,7 @@
-/** What is forced ends in time, whoever gave the order and whatever end it names. */
+/**
+ * Tests that the duration of a forced sensor or input value is limited, regardless of who issued
+ * the override and which end time it specifies.
+ */
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
@@ -16,7 +19,10 @@ const order = (kind: Order['order'], hours: number): Order => ({
   untilMs: NOON_MS + hours * HOUR_MS,
 });
 
-/** The orders that stand when a node learns of them, and those that it has removed from the log. */
+/**
+ * Restores the given orders on a node. Returns the orders that become active and the commands that
+ * remove the others from the replicated state.
+ */
 const taken = (...orders: Order[]) => {
   const stored = { orders: [], index: 0, term: 0 };
   const input = { intersection: crossroads, forcedMsMax: 24 * HOUR_MS, stored };
@@ -31,14 +37,14 @@ const taken = (...orders: Order[]) => {
   };
 };
 
-test('a forced sensor stands for up to a day, by clocks that differ a little', () => {
+test('a sensor can be forced for up to a day, with a tolerance for clock skew', () => {
   expect(taken(order('sensor', 24.1)).standing).toHaveLength(1);
   const { standing, removed } = taken(order('sensor', 25));
   expect(standing).toEqual([]);
   expect(removed).toMatchObject([{ kind: 'order.end', order: 'sensor', of: 'x' }]);
 });
 
-test('flashing lasts as long as it was ordered', () => {
+test('the duration limit does not apply to a flashing order', () => {
   const flash = order('flash', 24 * 300);
   expect(taken(flash, order('input', 48))).toMatchObject({
     standing: [flash],

@@ -1,4 +1,7 @@
-/** Which orders stand at an intersection: over restarts, corrected clocks and older snapshots. */
+/**
+ * Tests which operator orders are active at an intersection, including after restarts, clock
+ * corrections and older snapshots.
+ */
 import { describe, expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
 import { storedOrders } from '../../../machines/orders/stored-orders.ts';
@@ -30,11 +33,11 @@ const told = (said: readonly Emitted[]): string[] =>
 
 const none = { orders: [], index: 0, term: 0 };
 
-/** A node whose clock shows noon when it starts. */
+/** Starts the orders machine with a wall clock that shows noon. */
 const begin = (stored = none as ReturnType<typeof storedOrders>) => {
   const play = new Play(ordersMachine, { intersection: crossroads, stored });
   let wallMs = NOON_MS;
-  /** What the machine emits, with the time of day told whenever it asks. */
+  /** Answers every request for the time of day, and returns all events that the machine emits. */
   const answered = (said: readonly Emitted[]): Emitted[] => {
     if (!said.some(({ type }) => type === 'clock.ask')) return [...said];
     const answer = { type: 'clock.told', minute: 0, wallMs: wallMs + play.nowMs } as const;
@@ -59,8 +62,8 @@ const begin = (stored = none as ReturnType<typeof storedOrders>) => {
   };
 };
 
-describe('an order', () => {
-  test('without an end stands until another ends it', () => {
+describe('an operator order', () => {
+  test('without an end time stays active until it is ended', () => {
     const node = begin();
     expect(told(node.committed(1, state(admit, flash), flash))).toEqual(['flash']);
     expect(told(node.pass(3600))).toEqual([]);
@@ -68,7 +71,7 @@ describe('an order', () => {
     expect(told(node.committed(2, state(admit, flash, end), end))).toEqual(['']);
   });
 
-  test('ends in time of day, also where nobody can agree, and is then removed from the log', () => {
+  test('expires by the wall clock even without a quorum, and its removal is then proposed', () => {
     const node = begin();
     const order = until(NOON_MS + 90_000);
     node.committed(1, state(admit, order), order);
@@ -79,7 +82,7 @@ describe('an order', () => {
     expect(said).toContainEqual(expect.objectContaining({ type: 'replica.request', command }));
   });
 
-  test('follows a clock that is corrected', () => {
+  test('expires at the right time after a clock correction', () => {
     const node = begin();
     const order = until(NOON_MS + 600_000);
     node.committed(1, state(admit, order), order);
@@ -88,7 +91,7 @@ describe('an order', () => {
     expect(told(node.pass(2_000))).toEqual(['']);
   });
 
-  test('stands over a restart, and an older snapshot does not interrupt it', () => {
+  test('survives a restart, and an older snapshot does not interrupt it', () => {
     const entries = [admit, flash].map((command) => ({ term: 3, command }));
     const node = begin(storedOrders({ base: null, first: 1, entries }, crossroads));
     expect(told(node.first)).toEqual(['flash']);
@@ -99,7 +102,7 @@ describe('an order', () => {
     expect(told(node.committed(2, state(admit, flash), flash, 3))).toEqual([]);
   });
 
-  test('that was never committed ends when a later leader is followed', () => {
+  test('that was never committed ends when the node follows a newer leader', () => {
     const entries = [admit, flash].map((command) => ({ term: 3, command }));
     const node = begin(storedOrders({ base: null, first: 1, entries }, crossroads));
     const open: Command = { kind: 'term.open', leader: 'x' };
@@ -117,32 +120,40 @@ describe('the replicated state', () => {
   });
   const force = (of: string) => give('sensor', { of, on: true, untilMs: 1 });
 
-  test('has one order for the lamps, and one for each thing that is forced', () => {
+  test('holds one order for the lamp mode, and one for each forced item', () => {
     const stage = give('stage', { of: 'A' });
     const after = state(admit, flash, force('a'), stage, force('b'), give('fixed'), force('a'));
     expect(kinds(after)).toEqual(['stage A', 'sensor b', 'fixed ', 'sensor a']);
   });
 
-  test('keeps the orders of a node that says goodbye, because it may only be restarted', () => {
+  test('keeps the orders of a node that shuts down gracefully, because it may only be restarting', () => {
     const goodbye: Command = { kind: 'district.dismiss', node: crossroads.node ?? '' };
     expect(kinds(state(admit, flash, goodbye))).toEqual(['flash ']);
   });
 
-  test('removes what is over, and nothing that was ordered since', () => {
+  test('removes an expired order, but not a newer order that replaced it', () => {
     const end: Command = { kind: 'order.end', intersection: place, order: 'flash', untilMs: 5 };
     expect(kinds(state(admit, until(5), end))).toEqual([]);
     expect(problemsOf(state(admit, until(5), until(6)), end)).toEqual([
-      `no flash stands at ${place}`,
+      `no active flash order at ${place}`,
     ]);
   });
 
   test.each([
-    ['elsewhere', { ...flash, intersection: 'y' }, 'no intersection y in this district'],
-    ['a stage that is not named', give('stage'), 'name the stage: '],
+    [
+      'an unknown intersection',
+      { ...flash, intersection: 'y' },
+      'no intersection y in this district',
+    ],
+    ['a stage order without a stage', give('stage'), 'specify the stage: '],
     ['an unknown stage', give('stage', { of: 'x' }), 'no stage x at '],
     ['an unknown input', give('input', { of: 'x', on: true, untilMs: 1 }), 'no input x at '],
-    ['something forced without an end', give('sensor', { of: 'x', on: true }), 'needs an end'],
-  ] as const)('refuses %s, and says what there is', (_, command, text) => {
+    [
+      'a forced value without an end time',
+      give('sensor', { of: 'x', on: true }),
+      'requires an end time',
+    ],
+  ] as const)('rejects %s with a specific message', (_, command, text) => {
     expect(problemsOf(state(admit), command as Command).join('; ')).toContain(text);
   });
 });

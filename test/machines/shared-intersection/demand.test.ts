@@ -1,4 +1,4 @@
-/** How a node that shares an intersection reports the demand at its cabinet. */
+/** Tests how a node of a shared intersection reports the demand at its cabinet. */
 import { describe, expect, test } from 'vitest';
 import { demandMachine } from '../../../machines/shared-intersection/demand.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
@@ -26,7 +26,10 @@ const ready = { type: 'lamps.ready' } as const;
 const lost = { type: 'lamps.lost', reason: 'it died' } as const;
 const refused = { type: 'lamps.refused', reason: 'latched' } as const;
 
-/** n1n, which commands N and the crossing, under the leader n1e, with its lamps connected. */
+/**
+ * Starts a node with a connected lamp driver and the leader n1e. The default node, n1n, controls
+ * signal group N and the crossing.
+ */
 const played = (id = 'n1n'): Playing => {
   const play = new Play(demandMachine, { id, timing, intersection: quiet }, { nowMs: 1_000 });
   play.hear(elected('n1e'));
@@ -43,7 +46,7 @@ const commands = (said: readonly Emitted[]): Command[] =>
 const called = (group: string, id = `local:x1/${group}`) =>
   committed({ kind: 'preempt.call', id, intersection: 'x1', group, forS: 60 });
 
-test('a node reports nothing if one node serves the whole intersection, or it serves none', () => {
+test('a node reports nothing unless it serves a shared intersection', () => {
   for (const intersection of [town(1).intersections[0] ?? null, null]) {
     const play = new Play(demandMachine, { id: 'n1', timing, intersection });
     play.hear(elected('n2'));
@@ -54,7 +57,7 @@ test('a node reports nothing if one node serves the whole intersection, or it se
 });
 
 describe('a pedestrian call', () => {
-  test('is sent to the leader repeatedly until there is green, and then once that it is over', () => {
+  test('is resent to the leader until the crossing is green, and is then withdrawn once', () => {
     const play = played();
     expect(words(play.hear(press('walk')))).toEqual([
       { to: 'n1e', calls: ['walk'], isDark: false },
@@ -64,13 +67,13 @@ describe('a pedestrian call', () => {
     expect(play.pass(10_000)).toEqual([]);
   });
 
-  test('is sent to a new leader at once', () => {
+  test('is sent to a new leader immediately', () => {
     const play = played();
     play.hear(press('walk'));
     expect(words(play.hear(elected('n1s')))).toMatchObject([{ to: 'n1s', calls: ['walk'] }]);
   });
 
-  test('stays in the node if it leads itself', () => {
+  test('is delivered locally if the node is the leader', () => {
     const play = played();
     play.hear(elected('n1n'));
     const said = play.hear(press('walk'));
@@ -78,13 +81,13 @@ describe('a pedestrian call', () => {
     expect(only(said, 'demand.changed')).toMatchObject([{ calls: ['walk'], intersection: 'x1' }]);
   });
 
-  test('is not reported for a crossing that is green, or that is served without calls', () => {
+  test('is not reported for a signal group that is already green or is served without calls', () => {
     const play = played();
     play.hear(shown({ walk: 'green' }));
     expect([...play.hear(press('walk')), ...play.hear(press('N'))]).toEqual([]);
   });
 
-  test('for a crossing of another cabinet is over when it was granted', () => {
+  test('for a crossing at another cabinet ends when the right of way is granted', () => {
     const play = played('n1w');
     play.hear(press('walk'));
     const last = { stage: 'ns', fromMs: 0, greenUntilMs: 9_000, plannedMs: 9_000 };
@@ -95,8 +98,8 @@ describe('a pedestrian call', () => {
   });
 });
 
-describe('lamps that cannot be lit', () => {
-  test('are reported when their driver is lost and not back at once, until it is', () => {
+describe('unavailable lamps', () => {
+  test('are reported if the driver does not reconnect promptly, until it reconnects', () => {
     const play = played();
     expect(words(play.hear(lost))).toEqual([]);
     expect(words(play.pass(timing.retryMs))).toMatchObject([{ to: 'n1e', isDark: true }]);
@@ -105,7 +108,7 @@ describe('lamps that cannot be lit', () => {
     expect(play.pass(10_000)).toEqual([]);
   });
 
-  test('are not reported for one rejection that is followed by an accepted sequence', () => {
+  test('are not reported after a single rejection that is followed by an accepted sequence', () => {
     const play = played();
     play.hear(refused);
     play.pass(timing.retryMs);
@@ -113,7 +116,7 @@ describe('lamps that cannot be lit', () => {
     expect(play.pass(10_000)).toEqual([]);
   });
 
-  test('are reported while a latched driver keeps rejecting, and tried again a horizon later', () => {
+  test('are reported while a latched driver rejects sequences, and are retried one horizon later', () => {
     const play = played();
     play.hear(refused);
     play.pass(1_000);
@@ -126,7 +129,7 @@ describe('lamps that cannot be lit', () => {
 });
 
 describe('a preempt input', () => {
-  test('is proposed at once, and again until it is committed', () => {
+  test('is proposed immediately and retried until it is committed', () => {
     const play = played();
     expect(commands(play.hear(input('N')))).toMatchObject([
       { kind: 'preempt.call', id: 'local:x1/N', intersection: 'x1', group: 'N', isLocal: true },
@@ -136,7 +139,7 @@ describe('a preempt input', () => {
     expect(commands(play.pass(10_000))).toEqual([]);
   });
 
-  test('is renewed while it is active, before its call runs out', () => {
+  test('is renewed before its call expires, as long as it is active', () => {
     const play = played();
     const [first] = commands(play.hear(input('N')));
     const forMs = first?.kind === 'preempt.call' ? first.forS * 1000 : 0;
@@ -144,7 +147,7 @@ describe('a preempt input', () => {
     expect(commands(play.pass(forMs / 2))[0]).toEqual(first);
   });
 
-  test('is cleared when it ends, and again until the log has that', () => {
+  test('is cleared when it ends, with retries until the command is committed', () => {
     const play = played();
     play.hear(input('N'));
     play.hear(called('N'));
@@ -155,11 +158,11 @@ describe('a preempt input', () => {
     expect(play.pass(60_000)).toEqual([]);
   });
 
-  test('is not cleared for ever if its call had run out before', () => {
+  test('stops retrying the clear command if its call has already expired', () => {
     const play = played();
     play.hear(input('N'));
     play.hear(input('N', false));
-    const problems = ['no preemption local:x1/N stands'];
+    const problems = ['no active preemption with id local:x1/N'];
     const answer = { type: 'replica.answered', owner: 'demand', ticket: 2, problems } as const;
     play.hear({ ...answer, transient: true });
     expect(commands(play.pass(timing.retryMs))).toHaveLength(1);
@@ -167,7 +170,7 @@ describe('a preempt input', () => {
     expect(play.pass(60_000)).toEqual([]);
   });
 
-  test('is over when the driver is lost, and active again when the driver reports it', () => {
+  test('ends when the driver is lost, and resumes when the driver reports it again', () => {
     const play = played();
     play.hear(input('N'));
     play.hear(called('N'));
@@ -178,7 +181,7 @@ describe('a preempt input', () => {
     expect(again).toMatchObject([{ kind: 'preempt.call' }]);
   });
 
-  test('for a group of another node is left to that node, if it receives it too', () => {
+  test('for another node’s signal group is proposed only if that node does not propose it', () => {
     const play = played('n1w');
     expect(commands(play.hear(input('N')))).toEqual([]);
     play.hear(called('N'));

@@ -1,6 +1,6 @@
 /**
- * Fixtures for tests of rights of way: an intersection whose four approaches have nodes of their
- * own.
+ * Fixtures for right-of-way tests: a shared intersection with one node for each of its four
+ * approaches.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval, RightOfWay, Timescale } from '../../../protocol/cluster/right-of-way.ts';
@@ -9,11 +9,14 @@ import { lan } from '../../../protocol/district/timing.ts';
 import { sharedTown } from '../../../simulation/district/shared-town.ts';
 
 export const timing = lan();
-/** Groups N, E, S, W and a crossing `walk`; stages `ns`, with the crossing, and `ew`. */
+/**
+ * An intersection with signal groups N, E, S, W and `walk`, and stages `ns` (including `walk`) and
+ * `ew`.
+ */
 export const crossing = sharedTown([4]).intersections[0] as Intersection;
 export const NODES = ['n1n', 'n1e', 'n1s', 'n1w'] as const;
 export const BOUND_MS = timing.clockBoundMsMax;
-/** From the end of a green of N to the end of its right. */
+/** Time from the end of N's green to the end of its right of way. */
 export const TAIL_MS = 4_250;
 
 export const timescale = (
@@ -29,7 +32,7 @@ export const timescale = (
   driftPpm: timing.clockDriftPpmMax,
 });
 
-/** A right of way; of N on the timescale of term 1, unless stated otherwise. */
+/** Creates a right of way, by default for signal group N on the timescale of term 1. */
 export const interval = (
   fromMs: number,
   untilMs: number,
@@ -58,12 +61,12 @@ interface Agreed {
   readonly intervals?: readonly Interval[];
   readonly last?: RightOfWay['last'];
   readonly timescales?: readonly Timescale[];
-  /** Nodes that have entered, each in its first incarnation; all by default. */
+  /** Registered nodes, each in its first incarnation. Defaults to all nodes. */
   readonly entered?: readonly string[];
   readonly members?: readonly string[];
 }
 
-/** The replicated state of the intersection. */
+/** Creates the replicated state of the shared intersection. */
 export const agreed = ({
   intervals = [],
   last = lastStage(),

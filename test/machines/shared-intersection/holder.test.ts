@@ -1,5 +1,6 @@
 /**
- * How a node uses its rights of way: settling, entering, following, and what its lamps are sent.
+ * Tests how a node uses its rights of way: settling, registering, following the log, and the
+ * sequences that it sends to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
@@ -36,7 +37,7 @@ type Playing = Play<typeof holderMachine>;
 const played = (more: Partial<typeof input> | { settled: string } = {}): Playing =>
   new Play(holderMachine, { ...input, ...more }, { nowMs: 1_000 });
 
-/** A node that follows these rights, with its lamps connected. */
+/** Starts a registered node that holds the given rights of way and has a connected lamp driver. */
 const following = (...intervals: Parameters<typeof interval>[]): Playing => {
   const play = played({ settled: 'g' });
   play.hear(synced());
@@ -49,14 +50,14 @@ const following = (...intervals: Parameters<typeof interval>[]): Playing => {
 const standingOf = ({ value }: Playing) =>
   (value as { active: { standing: string; lamps: string } }).active;
 const shows = (said: readonly Emitted[]): Show[] => only(said, 'lamps.show');
-/** What was last sent for N, as lamps and whole milliseconds. */
+/** Returns the last timeline sent for signal group N, as lamp states with rounded end times. */
 const toldN = (play: Playing) =>
   shows(play.told.map(({ event }) => event))
     .at(-1)
     ?.timelines['N']?.map(({ lamp, untilMs }) => `${lamp} ${Math.round(untilMs)}`);
 
 describe('settling', () => {
-  test('a node that serves a whole intersection, or none, does nothing here', () => {
+  test('the machine is inactive unless the node serves a shared intersection', () => {
     const whole = town(1).intersections[0];
     for (const intersection of [whole, null]) {
       const play = new Play(holderMachine, { ...input, intersection: intersection ?? null });
@@ -65,7 +66,7 @@ describe('settling', () => {
     }
   });
 
-  test('a node that joins a cluster counts nowhere until every former right has run out', () => {
+  test('a node that joins a cluster does not count as present until all earlier rights have expired', () => {
     const play = played();
     play.hear(formed);
     expect(only(play.pass(settlingMs(timing) - 1), 'storage.write')).toEqual([]);
@@ -76,14 +77,14 @@ describe('settling', () => {
     expect(standingOf(play).standing).toBe('writing');
   });
 
-  test('it takes longer than any right can last, by clocks that drift apart', () => {
+  test('settling takes longer than any right of way can last, even with maximum clock drift', () => {
     const slowest = 1 - timing.clockDriftPpmMax / 1e6;
     const fastest = 1 + timing.clockDriftPpmMax / 1e6;
     const lastsMs = ((timing.rightHorizonMs + timing.clockBoundMsMax) / slowest) * fastest;
     expect(settlingMs(timing)).toBeGreaterThanOrEqual(lastsMs);
   });
 
-  test('a node has settled once that is stored, and then requests to enter', () => {
+  test('a node persists that it has settled before it requests registration', () => {
     const play = played();
     play.hear(formed);
     play.pass(settlingMs(timing));
@@ -95,27 +96,27 @@ describe('settling', () => {
     ]);
   });
 
-  test('a node that had settled in this cluster enters at once after a restart', () => {
+  test('a node that has settled in this cluster registers immediately after a restart', () => {
     const play = played({ settled: 'g' });
     expect(only(play.hear(formed), 'holder.settled')).toHaveLength(1);
     expect(standingOf(play).standing).toBe('entering');
   });
 
-  test('a node waits by its own file, if that has a longer horizon than the contract in force', () => {
+  test('a node waits for the horizon in its own district file if that is longer than the cluster’s', () => {
     const play = played({ timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 } });
     play.hear(formed);
     expect(only(play.pass(settlingMs(timing) - 1), 'storage.write')).toEqual([]);
     expect(only(play.pass(1), 'storage.write')).toHaveLength(1);
   });
 
-  test('a node that had settled in another cluster settles again', () => {
+  test('a node that settled in a different cluster must settle again', () => {
     const play = played({ settled: 'another' });
     expect(only(play.hear(formed), 'holder.settled')).toEqual([]);
     expect(standingOf(play).standing).toBe('settling');
   });
 });
 
-describe('entering', () => {
+describe('registration', () => {
   const entering = () => {
     const play = played({ settled: 'g' });
     play.hear(synced());
@@ -124,7 +125,7 @@ describe('entering', () => {
     return play;
   };
 
-  test('a node repeats its request until its entry is committed', () => {
+  test('a node retries its request until its registration is committed', () => {
     const play = entering();
     for (let k = 0; k < 3; k += 1) {
       expect(only(play.pass(timing.retryMs), 'replica.request')).toHaveLength(1);
@@ -135,7 +136,7 @@ describe('entering', () => {
     expect(only(play.pass(timing.retryMs), 'replica.request')).toEqual([]);
   });
 
-  test('until this incarnation has entered nothing is lit, though rights stand', () => {
+  test('a node lights nothing until its incarnation is registered, even if it holds rights of way', () => {
     const play = entering();
     const state = agreed({ entered: [], intervals: [interval(2_000, 20_000)] });
     expect(shows(play.hear(restored(state)))).toEqual([]);
@@ -143,7 +144,7 @@ describe('entering', () => {
     expect(shows(play.hear(enter()))).toHaveLength(1);
   });
 
-  test('the entry of an earlier incarnation does not count for this one', () => {
+  test('the registration of an earlier incarnation does not apply to the current incarnation', () => {
     const play = new Play(holderMachine, { ...input, incarnation: 2, settled: 'g' });
     play.hear(formed);
     play.hear(restored(agreed()));
@@ -152,7 +153,7 @@ describe('entering', () => {
     expect(standingOf(play).standing).toBe('following');
   });
 
-  test('a node that finds a later incarnation of itself in the log reports it once, and never enters', () => {
+  test('a node that finds a newer incarnation of itself in the log reports it once and never registers', () => {
     const play = entering();
     const said = play.hear(restored(agreed({ entered: [] })));
     expect(only(said, 'holder.outlived')).toEqual([]);
@@ -162,13 +163,13 @@ describe('entering', () => {
     expect(only(play.hear(synced()), 'holder.outlived')).toEqual([]);
     play.pass(10 * timing.retryMs);
     expect(standingOf(play).standing).toBe('entering');
-    // An earlier one is as it should be.
+    // An earlier incarnation in the log is normal.
     const later = new Play(holderMachine, { ...input, incarnation: 5, settled: 'g' });
     later.hear(formed);
     expect(only(later.hear(enter(4)), 'holder.outlived')).toEqual([]);
   });
 
-  test('a dismissed node enters again, and leaves its lamps as they are meanwhile', () => {
+  test('a dismissed node registers again and leaves its lamps unchanged in the meantime', () => {
     const play = following([2_000, 20_000]);
     const before = toldN(play);
     const intervals = [interval(2_000, 20_000)];
@@ -183,8 +184,8 @@ describe('entering', () => {
   });
 });
 
-describe('following', () => {
-  test('it shows green inside its right, amber and clearance included', () => {
+describe('using rights of way', () => {
+  test('green, amber and red clearance all fit within the right of way', () => {
     const play = following([2_000, 20_000]);
     const green = 20_000 - TAIL_MS;
     expect(toldN(play)).toEqual([
@@ -195,14 +196,14 @@ describe('following', () => {
     ]);
   });
 
-  test('it sends a sequence again only when something has moved', () => {
+  test('a sequence is resent only if its times have shifted significantly', () => {
     const play = following([2_000, 20_000]);
     expect(shows(play.hear(synced(1, { offsetMs: 10 })))).toEqual([]);
     expect(shows(play.hear(synced(1, { offsetMs: 30 })))).toHaveLength(1);
     expect(toldN(play)?.[0]).toBe('red 1970');
   });
 
-  test('without its lamp driver it sends nothing, and everything when the driver is there', () => {
+  test('a node sends nothing while its lamp driver is disconnected, and the full sequence when it connects', () => {
     const play = played({ settled: 'g' });
     play.hear(synced());
     play.hear(formed);
@@ -214,7 +215,7 @@ describe('following', () => {
     expect(shows(play.hear(ready))).toHaveLength(1);
   });
 
-  test('a right stays dark until the driver’s clock is known well enough', () => {
+  test('a right of way is not used until the driver’s clock is known accurately enough', () => {
     const play = played({ settled: 'g' });
     play.hear(synced());
     play.hear({ ...ready, boundMs: 232 });
@@ -227,7 +228,7 @@ describe('following', () => {
     expect(shows(play.told.map(({ event }) => event))).toHaveLength(1);
   });
 
-  test('it needs neither leader nor majority to use its rights', () => {
+  test('a node needs neither a leader nor a majority to use its rights of way', () => {
     const play = following([2_000, 20_000], [30_000, 40_000]);
     const before = toldN(play);
     play.hear({ type: 'election.elected', leader: 'n1e', term: 9 });
@@ -236,14 +237,14 @@ describe('following', () => {
     expect(before).toContain('red 30000');
   });
 
-  test('it sends a rejected sequence again', () => {
+  test('a rejected sequence is resent', () => {
     const play = following([2_000, 20_000]);
     expect(play.hear(refused)).toMatchObject([{ type: 'clock.wake', id: 'holder:again' }]);
     expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
     expect(shows(play.pass(timing.retryMs))).toEqual([]);
   });
 
-  test('after a restart it goes on by what a later leader recorded of the timescale', () => {
+  test('after a restart, a node uses the timescale bound that a later leader recorded', () => {
     const play = played({ settled: 'g' });
     play.hear(synced(2, { offsetMs: 0 }));
     play.hear(ready);
@@ -253,7 +254,7 @@ describe('following', () => {
     expect(toldN(play)?.[0]).toBe('red 2000');
   });
 
-  test('a green is not cut short by many changes of leader', () => {
+  test('a green is not cut short by repeated leader changes', () => {
     const play = following([500, 40_000]);
     play.hear(accepted(1));
     play.pass(2_000);
@@ -262,7 +263,7 @@ describe('following', () => {
     expect(toldN(play)).toContain(`green ${40_000 - TAIL_MS}`);
   });
 
-  test('a node that stops leaves the lamps their sequence, and sends nothing more', () => {
+  test('a stopping node leaves the current sequence running and sends no further sequences', () => {
     const play = following([2_000, 20_000]);
     expect(play.hear({ type: 'node.stopping' })).toMatchObject([{ type: 'lamps.leave' }]);
     expect(shows(play.hear(synced(1, { offsetMs: 500 })))).toEqual([]);
@@ -276,8 +277,8 @@ describe('following', () => {
   });
 });
 
-describe('when the cluster’s time is lost', () => {
-  test('a green that has not begun stays red', () => {
+describe('when cluster time is lost', () => {
+  test('a signal group whose green has not started stays red', () => {
     const play = following([5_000, 20_000]);
     play.hear(accepted(1));
     play.hear(voided);
@@ -285,7 +286,7 @@ describe('when the cluster’s time is lost', () => {
     expect(toldN(play)?.[0]).toMatch(/^red/);
   });
 
-  test('a green ends at once, with its amber', () => {
+  test('a green ends immediately and is followed by amber', () => {
     const play = following([2_000, 30_000]);
     play.hear(accepted(1));
     play.pass(9_000);
@@ -293,7 +294,7 @@ describe('when the cluster’s time is lost', () => {
     expect(toldN(play)?.slice(0, 2)).toEqual(['green 10000', 'amber 13000']);
   });
 
-  test('a green that has just begun has its minimum first', () => {
+  test('a green that has just started completes its minimum green', () => {
     const play = following([2_000, 30_000]);
     play.hear(accepted(1));
     play.pass(2_000);
@@ -301,7 +302,7 @@ describe('when the cluster’s time is lost', () => {
     expect(toldN(play)?.slice(0, 2)).toEqual(['green 6000', 'amber 9000']);
   });
 
-  test('the sequence is repeated until the lamp driver accepts it', () => {
+  test('the sequence is retried until the lamp driver accepts it', () => {
     const play = following([2_000, 30_000]);
     play.hear(accepted(1));
     play.pass(9_000);
@@ -311,7 +312,7 @@ describe('when the cluster’s time is lost', () => {
     expect(toldN(play)?.[1]).toBe(`amber ${13_000 + timing.retryMs}`);
   });
 
-  test('when the time is known again, green waits for the end of the amber', () => {
+  test('a green resumes only after its amber has ended, even if time is synchronised again', () => {
     const play = following([2_000, 40_000]);
     play.hear(accepted(1));
     play.pass(9_000);
@@ -329,7 +330,7 @@ describe('when the cluster’s time is lost', () => {
   });
 });
 
-describe('giving up', () => {
+describe('releasing a right of way', () => {
   const call = committed({
     kind: 'preempt.call',
     id: 'fire',
@@ -338,7 +339,7 @@ describe('giving up', () => {
     forS: 30,
   });
 
-  test('a green is released once the lamps are clear, not before', () => {
+  test('a release is proposed only after the lamp driver has accepted the shortened green', () => {
     const play = following([500, 40_000]);
     play.hear(accepted(1));
     play.pass(9_000);
@@ -354,7 +355,7 @@ describe('giving up', () => {
     ]);
   });
 
-  test('the release is repeated until it is committed', () => {
+  test('the release is retried until it is committed', () => {
     const play = following([500, 40_000]);
     play.hear(accepted(1));
     play.pass(9_000);
@@ -362,19 +363,19 @@ describe('giving up', () => {
     play.hear(accepted(2));
     expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
     const [request] = only(play.hear(accepted(3)), 'replica.request');
-    if (!request) throw new Error('nothing is released');
+    if (!request) throw new Error('expected a release request');
     play.hear(committed(request.command));
     play.pass(5 * timing.retryMs);
     expect(only(play.hear(accepted(4)), 'replica.request')).toEqual([]);
   });
 
-  test('the release is as late as the lamps are clear, which keep the minimum of a green lit late', () => {
+  test('the release time covers the minimum green and clearance of a green that started late', () => {
     const play = following([500, 40_000]);
     play.hear(accepted(1));
     play.pass(2_000);
     play.hear(call);
     expect(toldN(play)).toContain('green 4750');
-    // The driver showed red of start-up at first, and so rejects so early an end of the green.
+    // The driver showed start-up red first, so it rejects this early end of the green.
     while (play.nowMs < 7_000) {
       play.hear(refused);
       play.pass(timing.retryMs);
@@ -383,11 +384,11 @@ describe('giving up', () => {
     const darkMs = last?.timelines['N']?.findLast(({ lamp }) => lamp === 'amber')?.untilMs ?? 0;
     expect(darkMs).toBeGreaterThan(play.nowMs);
     const [released] = only(play.hear(accepted(last?.ticket ?? 0)), 'replica.request');
-    // A second of red clearance, and a lamp that may be late.
+    // Adds one second of red clearance and the allowance for a late lamp change.
     expect(released).toMatchObject({ command: { group: 'N', untilMs: darkMs + 1_250 } });
   });
 
-  test('a green is not released while its time is not known', () => {
+  test('a green is not released while cluster time is unknown', () => {
     const play = following([500, 40_000]);
     play.hear(accepted(1));
     play.pass(9_000);

@@ -1,4 +1,4 @@
-/** What a leader grants next at a shared intersection. */
+/** Tests which rights of way the leader grants next at a shared intersection. */
 import { describe, expect, test } from 'vitest';
 import { startUpMsOf } from '../../../cabinet/conflict-table.ts';
 import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
@@ -22,7 +22,7 @@ import {
   timing,
 } from './four-node-intersection.ts';
 
-/** Before a driver that flashed lights a green. */
+/** Duration of the start-up red that a driver shows between flashing and its first green. */
 const START_UP_MS = startUpMsOf(crossing);
 
 const outlook = (state: State, nowMs: number, more: Partial<Outlook> = {}): Outlook => ({
@@ -36,21 +36,21 @@ const outlook = (state: State, nowMs: number, more: Partial<Outlook> = {}): Outl
 
 const granted = (state: State, nowMs: number, more: Partial<Outlook> = {}) => {
   const grant = nextGrant(outlook(state, nowMs, more), crossing);
-  // Every proposed grant must be allowed, or the leader would repeat it for ever.
+  // Every proposed grant must be valid, or the leader would retry it forever.
   if (grant) expect(problemsOf(state, grant)).toEqual([]);
   return grant;
 };
 
 const groupsOf = (grant: GrantRights | undefined) => grant?.grants.map(({ group }) => group);
 
-/** Grants until nothing more is wanted at one instant. */
+/** Applies grants until no further grant is due at `nowMs`. */
 const filled = (state: State, nowMs: number, more: Partial<Outlook> = {}): State => {
   const grant = granted(state, nowMs, more);
   return grant ? filled(apply(state, grant), nowMs, more) : state;
 };
 const lastOf = (state: State) => state.rights?.[0]?.last ?? lastStage();
 
-/** Runs at intervals from the first instant to the last; gives every grant with its instant. */
+/** Runs the scheduler every `retryMs` over a period, and returns each grant with its time. */
 const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<Outlook> = {}) => {
   const grants: { nowMs: number; grant: GrantRights; state: State }[] = [];
   let state = first;
@@ -64,21 +64,21 @@ const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<Outlo
 };
 
 describe('the schedule', () => {
-  test('begins when it is committed and drivers that flashed have left start-up red', () => {
+  test('starts after the commit delay and the start-up red of drivers that were flashing', () => {
     const grant = granted(agreed(), 10_000);
     expect(grant?.last).toMatchObject({ stage: 'ew', fromMs: 11_000 + START_UP_MS });
   });
 
   test.each([
-    ['still shows steady red after a right', 8_500, 11_000],
-    ['flashes again after a right', 7_500, 11_000 + START_UP_MS],
+    ['still shows steady red after a right of way', 8_500, 11_000],
+    ['has resumed flashing after a right of way', 7_500, 11_000 + START_UP_MS],
   ])('waits no longer than necessary for a driver that %s', (_, untilMs, fromMs) => {
     const intervals = [interval(0, untilMs)];
     const last = lastStage({ greenUntilMs: untilMs - TAIL_MS });
     expect(granted(agreed({ intervals, last }), 10_000)?.last.fromMs).toBe(fromMs);
   });
 
-  test('begins during start-up red if the horizon reaches no further', () => {
+  test('starts during start-up red if the horizon does not allow a later start', () => {
     const reachMs = 1_000 + 4_000 + 250 + TAIL_MS;
     const present = Object.fromEntries(
       NODES.map((node) => [node, 10_000 + reachMs - timing.rightHorizonMs]),
@@ -86,18 +86,18 @@ describe('the schedule', () => {
     expect(granted(agreed(), 10_000, { present })?.last.fromMs).toBe(11_000);
   });
 
-  test('is granted at least a heartbeat timeout, two elections and a clearance ahead, at every instant', () => {
+  test('is always granted ahead by at least a heartbeat timeout, two election timeouts and a clearance', () => {
     const ahead = timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + 5_000;
     expect(minAheadMs(crossing, timing)).toBe(ahead);
     let state = filled(agreed(), 10_000);
     for (let nowMs = 10_000; nowMs < 120_000; nowMs += timing.retryMs) {
-      // The last run was so long ago, and a commit takes time.
+      // Check before granting, because the previous run was `retryMs` ago and commits take time.
       expect(lastOf(state).greenUntilMs).toBeGreaterThanOrEqual(nowMs + ahead);
       state = filled(state, nowMs);
     }
   });
 
-  test('gives every stage its turn, and every turn its minimum green', () => {
+  test('serves every stage in turn, each for at least its minimum green', () => {
     const { grants } = run(agreed(), [10_000, 95_000]);
     const turns = grants
       .map(({ grant }) => grant.last.stage)
@@ -112,7 +112,7 @@ describe('the schedule', () => {
     }
   });
 
-  test('grants a stage in pieces, each an extension of the same right', () => {
+  test('grants a stage incrementally, by extending the same right of way', () => {
     const { grants } = run(agreed(), [10_000, 60_000]);
     const slices = grants.filter(({ grant }) => grant.last.stage === 'ns').slice(0, 3);
     const [first, second] = slices;
@@ -123,7 +123,7 @@ describe('the schedule', () => {
     );
   });
 
-  test('never reaches further than a horizon beyond the last known presence', () => {
+  test('never extends more than one horizon beyond the last known presence', () => {
     const nowMs = 50_000;
     const present = { n1n: 20_000, n1e: 20_000, n1s: 20_000 };
     const state = filled(agreed(), nowMs, { present });
@@ -131,12 +131,12 @@ describe('the schedule', () => {
     expect(Math.max(...ends)).toBeLessThanOrEqual(20_000 + timing.rightHorizonMs);
   });
 
-  test('grants nothing unless most nodes of the intersection are known to be present', () => {
+  test('grants nothing unless a majority of the intersection’s nodes is known to be present', () => {
     const present = { n1n: 50_000, n1e: 50_000 };
     expect(granted(agreed(), 50_000, { present })).toBeUndefined();
   });
 
-  test('grants nothing before its timescale begins, and nothing without one', () => {
+  test('grants nothing before its timescale starts, or without a timescale', () => {
     expect(granted(agreed({ timescales: [timescale(1, 60_000)] }), 50_000)).toBeUndefined();
     const { timescales: _, ...none } = agreed();
     expect(granted(none, 50_000)).toBeUndefined();
@@ -145,18 +145,18 @@ describe('the schedule', () => {
 
 describe('absent nodes', () => {
   test.each([
-    ['has not entered', { entered: ['n1n', 'n1e', 'n1s'] }, {}],
-    ['is not in the view', {}, { here: ['n1n', 'n1e', 'n1s'] }],
-  ])('a node that %s is left out, and its stage goes on without it', (_, state, more) => {
+    ['is not registered', { entered: ['n1n', 'n1e', 'n1s'] }, {}],
+    ['is not in the membership view', {}, { here: ['n1n', 'n1e', 'n1s'] }],
+  ])('a node that %s is omitted, and its stage runs without it', (_, state, more) => {
     expect(groupsOf(granted(agreed(state), 10_000, more))).toEqual(['E']);
   });
 
-  test('a stage with no node present is skipped', () => {
+  test('a stage is skipped if all of its nodes are absent', () => {
     const here = ['n1n', 'n1s'];
     expect(groupsOf(granted(agreed(), 10_000, { here }))).toEqual(['N', 'S', 'walk']);
   });
 
-  test('and then the green of the others goes on without a gap', () => {
+  test('the remaining stage stays green without a gap if the other stage is skipped', () => {
     const here = ['n1n', 'n1s'];
     const { grants } = run(agreed(), [10_000, 90_000], { here });
     const begun = grants.flatMap(({ grant }) => grant.grants.map(({ fromMs }) => fromMs));
@@ -167,7 +167,7 @@ describe('absent nodes', () => {
     expect(granted(agreed(), 10_000, { here: [] })).toBeUndefined();
   });
 
-  test('a node that comes later is not waited for, and gets green with the next stage', () => {
+  test('a node that joins late does not delay the schedule, and gets green with its next stage', () => {
     const without = filled(agreed(), 10_000, { here: ['n1n', 'n1e', 'n1s'] });
     const { grants } = run(without, [10_600, 60_000]);
     const ew = grants.filter(({ grant }) => grant.last.stage === 'ew');
@@ -175,8 +175,8 @@ describe('absent nodes', () => {
   });
 });
 
-describe('earlier rights', () => {
-  test('conflicting rights are separated by both clock bounds', () => {
+describe('earlier rights of way', () => {
+  test('conflicting rights of way are separated by twice the clock bound', () => {
     const { state } = run(agreed(), [10_000, 40_000]);
     const intervals = state.rights?.[0]?.intervals ?? [];
     const ew = intervals.filter(({ group }) => group === 'E');
@@ -190,7 +190,7 @@ describe('earlier rights', () => {
     }
   });
 
-  test('a green that is over is not extended: its group begins again', () => {
+  test('a green that has ended is not extended, and its signal group gets a new right of way', () => {
     const state = agreed({
       intervals: [interval(0, 20_000)],
       last: lastStage({ greenUntilMs: 20_000 - TAIL_MS, plannedMs: 20_000 - TAIL_MS }),
@@ -199,7 +199,7 @@ describe('earlier rights', () => {
     expect(grant?.grants[0]).toMatchObject({ group: 'N', fromMs: 20_100 });
   });
 
-  test('a green that was given up is not extended, and another begins after it', () => {
+  test('a released green is not extended, and a new right of way starts after it', () => {
     const state = agreed({
       intervals: [interval(0, 20_000, { released: true })],
       last: lastStage({ greenUntilMs: 40_000, plannedMs: 40_000 }),
@@ -220,13 +220,13 @@ describe('a preemption', () => {
   const clear = untilMs + 2 * BOUND_MS;
   const kept = interval(12_000, untilMs, { group: 'E', node: 'n1e' });
 
-  test('waits until conflicting greens are released or, without an answer, until they run out', () => {
+  test('waits until conflicting greens are released or, if their nodes do not respond, until they expire', () => {
     const state = agreed({ intervals: [kept], last: lastStage({ stage: 'ew' }) });
     expect(called(state, 15_000)).toBeUndefined();
     expect(called(state, 15_000, true)?.last).toMatchObject({ fromMs: clear, call: 'c' });
   });
 
-  test('gets a right that cannot be confused with one given up at the same instant', () => {
+  test('gets a right of way that is distinguishable from one released at the same time', () => {
     const gone = interval(clear, clear, { released: true });
     const state = agreed({ intervals: [kept, gone], last: lastStage({ stage: 'ew' }) });
     const fromMs = called(state, 15_000, true)?.last.fromMs ?? 0;
@@ -234,7 +234,7 @@ describe('a preemption', () => {
     expect(fromMs).toBeLessThan(clear + 1_000);
   });
 
-  test('lists the nodes that it waited for', () => {
+  test('lists the nodes that block it', () => {
     const gave = interval(12_000, 20_000, { group: 'W', node: 'n1w', released: true });
     const state = agreed({ intervals: [kept, gave, interval(12_000, untilMs, { group: 'S' })] });
     expect(blockingNodes(state, crossing, { ...call, nowMs: 15_000 })).toEqual(['n1e']);
@@ -242,7 +242,7 @@ describe('a preemption', () => {
   });
 });
 
-describe('after a change of leader', () => {
+describe('after a leader change', () => {
   const green = 30_000;
   const handedOver = (related: { term: number; boundMs: number }[], startMs = 20_000) =>
     agreed({
@@ -253,7 +253,7 @@ describe('after a change of leader', () => {
       last: lastStage({ fromMs: 10_000, greenUntilMs: green, plannedMs: 60_000 }),
     });
 
-  test('the green of the stage goes on, as rights on the new timescale that overlap the old', () => {
+  test('the current green continues with rights on the new timescale that overlap the old rights', () => {
     const grant = granted(handedOver([{ term: 1, boundMs: 3 }]), 21_000);
     expect(grant?.last.greenUntilMs).toBeGreaterThan(green);
     expect(groupsOf(grant)).toEqual(['N', 'S']);
@@ -263,7 +263,7 @@ describe('after a change of leader', () => {
     }
   });
 
-  test('after that it is extended, and the other stage begins clear of both', () => {
+  test('the continued green is extended, and the next stage starts after both old and new rights end', () => {
     const { grants } = run(handedOver([{ term: 1, boundMs: 3 }]), [21_000, 90_000]);
     const ew = grants.find(({ grant }) => grant.last.stage === 'ew');
     const others = ew?.state.rights?.[0]?.intervals.filter(({ group }) => group === 'N') ?? [];
@@ -271,7 +271,7 @@ describe('after a change of leader', () => {
     expect(ew?.grant.last.fromMs).toBeGreaterThanOrEqual(endMs + 2 * BOUND_MS);
   });
 
-  test('on an unrelated timescale nothing is extended, and conflicting greens wait for the horizon', () => {
+  test('on an unrelated timescale, no right is extended and conflicting greens wait for the horizon', () => {
     const state = handedOver([]);
     const waitsMs = timing.rightHorizonMs + 2 * BOUND_MS;
     expect(granted(state, 21_000, { here: ['n1e'] })).toBeUndefined();
@@ -281,7 +281,7 @@ describe('after a change of leader', () => {
   });
 
   test.each([1e9, -1e9])(
-    'an unrelated timescale that is %d ms away does not stop the schedule for ever',
+    'an unrelated timescale that is offset by %d ms does not block the schedule forever',
     (awayMs) => {
       const intervals = [interval(awayMs, awayMs + 30_000)];
       const last = lastStage({ greenUntilMs: awayMs + 25_000, plannedMs: awayMs + 25_000 });

@@ -1,4 +1,4 @@
-/** Which preemptions stand at a shared intersection, and which is served first. */
+/** Tests which preemptions are active at a shared intersection, and which has precedence. */
 import { describe, expect, test } from 'vitest';
 import { firstStanding } from '../../../machines/intersection-model/standing-calls.ts';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
@@ -20,7 +20,10 @@ const call = (id: string, more: Partial<Call> = {}): Call => ({
   ...more,
 });
 
-/** Applies commands at their instants; gives which call is first afterwards. */
+/**
+ * Applies each command at its time. The returned `at` gives the id of the call that has precedence
+ * at a given time.
+ */
 const heard = (...commands: readonly [nowMs: number, command: Command][]) => {
   let state: State = agreed();
   let known: ReceivedTimes = {};
@@ -34,7 +37,7 @@ const heard = (...commands: readonly [nowMs: number, command: Command][]) => {
 };
 
 describe('a preemption', () => {
-  test('stands from when it was received, for as long as it asks', () => {
+  test('is timed from its receipt and lasts for the requested duration', () => {
     const { at } = heard([1_000, call('a', { afterS: 5 })]);
     expect([at(5_999), at(6_000), at(65_999), at(66_000)]).toEqual([
       undefined,
@@ -44,12 +47,12 @@ describe('a preemption', () => {
     ]);
   });
 
-  test('begins again when it is called again, and others do not', () => {
+  test('restarts when it is renewed, without affecting other preemptions', () => {
     const { at } = heard([0, call('a')], [30_000, call('b')], [50_000, call('a')]);
     expect([at(59_999), at(89_999), at(90_001)]).toEqual(['b', 'b', 'a']);
   });
 
-  test('of a cabinet’s input goes before earlier ones, and keeps its place when renewed', () => {
+  test('from a cabinet input takes precedence over earlier calls, and keeps its position when renewed', () => {
     const local = (id: string) => call(id, { isLocal: true });
     const { at, state } = heard(
       ...([

@@ -1,6 +1,6 @@
 /**
- * What pedestrians, transit vehicles and dark cabinets change in the schedule of a shared
- * intersection.
+ * Tests how pedestrian calls, transit priority and unavailable lamps affect the schedule of a
+ * shared intersection.
  */
 import { describe, expect, test } from 'vitest';
 import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
@@ -28,7 +28,7 @@ const oncall = (intersection: Intersection): Intersection => ({
   ),
 });
 const quiet = oncall(crossing);
-/** An intersection whose crossing has a stage of its own. */
+/** An intersection with an exclusive pedestrian stage. */
 const alone: Intersection = {
   ...quiet,
   conflicts: [...quiet.conflicts, ['walk', 'N'], ['walk', 'S']],
@@ -55,10 +55,13 @@ interface Run {
   readonly intersection?: Intersection;
   readonly state?: State;
   readonly untilMs?: number;
-  readonly wishes?: (nowMs: number, state: State) => Requests;
+  readonly requestsAt?: (nowMs: number, state: State) => Requests;
 }
 
-/** Runs at intervals; gives every grant with its instant. Every proposed grant must be allowed. */
+/**
+ * Runs the scheduler every `retryMs`, checks that each grant is valid, and returns each grant with
+ * its time.
+ */
 const run = ({ intersection = quiet, untilMs = 120_000, wishes = () => ({}), ...rest }: Run) => {
   let { state = stateOf(intersection) } = rest;
   const grants: { nowMs: number; grant: GrantRights }[] = [];
@@ -77,15 +80,15 @@ const run = ({ intersection = quiet, untilMs = 120_000, wishes = () => ({}), ...
 const groupsOf = (grants: readonly { grant: GrantRights }[]) =>
   new Set(grants.flatMap(({ grant }) => grant.grants.map(({ group }) => group)));
 
-/** Each turn, with its start and the final length of its green. */
+/** Returns each scheduled stage with its start time and final green duration. */
 const turnsOf = (grants: readonly { grant: GrantRights }[]) => {
   const turns = new Map<number, GrantRights['last']>();
   for (const { grant } of grants) turns.set(grant.last.fromMs, grant.last);
   return [...turns.values()].map((last) => ({ ...last, greenMs: last.greenUntilMs - last.fromMs }));
 };
 
-describe('a crossing that is served on call', () => {
-  test('is left out of its stage without a call, also under a plan', () => {
+describe('an on-call crossing', () => {
+  test('is omitted from its stage unless it is called, even under a plan', () => {
     const plan = planOf([
       ['ns', 20],
       ['ew', 20],
@@ -95,7 +98,7 @@ describe('a crossing that is served on call', () => {
     }
   });
 
-  test('has one walk for each call, with its clearance inside the right', () => {
+  test('gets one walk interval per call, with its clearance inside the right of way', () => {
     const wishes = (nowMs: number) => ({ walks: nowMs > 30_000 && nowMs < 40_000 ? ['walk'] : [] });
     const { grants } = run({ wishes });
     const walks = grants.flatMap(({ nowMs, grant }) =>
@@ -104,11 +107,11 @@ describe('a crossing that is served on call', () => {
     expect(new Set(walks.map(({ fromMs }) => fromMs)).size).toBe(1);
     expect(walks[0]?.nowMs).toBeGreaterThan(30_000);
     const { fromMs = 0, untilMs = 0 } = walks.at(-1) ?? {};
-    // Four seconds of walk, four of clearance, one of red.
+    // Four seconds of walk, four seconds of pedestrian clearance and one second of red.
     expect(untilMs - fromMs).toBeGreaterThanOrEqual(9 * SECOND_MS);
   });
 
-  test('is added to a stage that was granted without it, if enough of its green is left', () => {
+  test('is added to an already granted stage if enough green remains', () => {
     const first = run({ untilMs: 10_000 });
     const { fromMs, greenUntilMs } = turnsOf(first.grants).at(-1) ?? { fromMs: 0, greenUntilMs: 0 };
     const is = (nowMs: number) => nowMs > 10_600;
@@ -120,14 +123,14 @@ describe('a crossing that is served on call', () => {
     expect(greenUntilMs).toBeGreaterThan(fromMs);
   });
 
-  test('with a stage of its own is skipped, and the greens before and after go on', () => {
+  test('with an exclusive stage is skipped unless it is called', () => {
     const { grants } = run({ intersection: alone });
     expect(new Set(grants.map(({ grant }) => grant.last.stage))).toEqual(new Set(['ns', 'ew']));
     const called = run({ intersection: alone, wishes: () => ({ walks: ['walk'] }) });
     expect(called.grants.map(({ grant }) => grant.last.stage)).toContain('walk');
   });
 
-  test('if no stage has a call, every stage has its turn', () => {
+  test('is served like all other signal groups if all are on call and none is called', () => {
     const intersection = {
       ...quiet,
       groups: quiet.groups.map((group) => ({ ...group, onCall: true })),
@@ -163,7 +166,7 @@ describe('a transit vehicle', () => {
   const grantsOf = (rights: State['rights']) =>
     rights?.[0]?.intervals.map(({ call }) => call ?? '') ?? [];
 
-  test('has a longer green, once', () => {
+  test('gets one extended green', () => {
     const favoured = favouring('E', [40_000, 90_000]);
     const k = favoured.findIndex(({ call }) => call === 't');
     const own = favoured[k];
@@ -172,7 +175,7 @@ describe('a transit vehicle', () => {
     expect(favoured.filter(({ call }) => call === 't')).toHaveLength(1);
   });
 
-  test('shortens the greens of others, but none below its minimum', () => {
+  test('shortens the other greens, but not below their minimum', () => {
     const favoured = favouring('N', [36_000, 60_000]);
     const others = favoured.filter(({ stage }) => stage === 'ew').map(({ greenMs }) => greenMs);
     const usual = plain()
@@ -182,14 +185,14 @@ describe('a transit vehicle', () => {
     expect(Math.min(...others)).toBeGreaterThanOrEqual(4 * SECOND_MS);
   });
 
-  test('takes no stage its turn, and costs nothing two cycles later', () => {
+  test('never causes a stage to be skipped, and the schedule recovers within two cycles', () => {
     const turns = favouring('N', [36_000, 60_000]);
     for (const [k, { stage }] of turns.entries()) expect(stage).not.toBe(turns[k - 1]?.stage);
-    // The last one is still being granted.
+    // Compare the second-to-last stage, because the last one is still being extended.
     expect(turns.at(-2)).toEqual(plain().at(-2));
   });
 
-  test('is named in the grant that it changed, and so is the plan', () => {
+  test('does not remove the plan id from the grants', () => {
     const turns = favouring('E', [10_000, 60_000]);
     expect(turns.every((turn) => turn.plan === 'rush')).toBe(true);
   });
@@ -226,13 +229,13 @@ describe('the leader', () => {
     return command?.kind === 'right.grant' ? command.grants.map(({ group }) => group) : [];
   };
 
-  test('learns of lamps that cannot be lit, and grants them nothing', () => {
+  test('grants nothing to a node that reports unavailable lamps', () => {
     const play = scheduling();
     play.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
     expect(granted(play)).toEqual(['E']);
   });
 
-  test('counts its own cabinet like any other', () => {
+  test('treats its own cabinet like any other', () => {
     const play = scheduling();
     play.hear({ type: 'demand.changed', ...said([], true) });
     play.hear({ type: 'demand.tell', ...from('n1e'), ...said([], true) });
@@ -240,7 +243,7 @@ describe('the leader', () => {
     expect(granted(play)).toEqual(['S']);
   });
 
-  test('forgets a report that is not repeated', () => {
+  test('discards a report that is withdrawn or not repeated', () => {
     const play = scheduling();
     play.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
     play.hear({ type: 'demand.tell', ...from('n1w'), ...said([]) });
@@ -251,13 +254,13 @@ describe('the leader', () => {
     expect(granted(silent)).toEqual(['E', 'W']);
   });
 
-  test('learns of pedestrian calls, and serves them', () => {
+  test('serves reported pedestrian calls', () => {
     const play = scheduling({ ...newest, rights: [] });
     play.hear({ type: 'demand.tell', ...from('n1e'), ...said(['walk']) });
     expect(granted(play)).toContain('walk');
   });
 
-  test('learns of transit vehicles from the log, like every node, and forgets one that was served', () => {
+  test('reads transit priority calls from the log, and discards a call once it is served', () => {
     const play = scheduling();
     const call = { id: 't', intersection: 'x1', group: 'E', forS: 45 };
     play.hear(committed({ kind: 'priority.call', ...call }));

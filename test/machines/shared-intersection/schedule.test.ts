@@ -1,4 +1,4 @@
-/** The leader keeps the schedule of shared intersections. */
+/** Tests how the leader maintains the schedule of shared intersections. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
@@ -28,7 +28,10 @@ const joined = (peer: string) =>
     port: 6000,
   }) as const;
 
-/** n1n, which has settled, with the others in its view and this replicated state. */
+/**
+ * Starts node n1n as settled, with the other nodes in its membership view and the given replicated
+ * state.
+ */
 const played = (state: State = agreed()): Playing => {
   const play = new Play(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
   for (const peer of NODES.slice(1)) play.hear(joined(peer));
@@ -45,7 +48,7 @@ const newest = (state: State = agreed()): State => ({
 });
 
 /**
- * A leader with an open timescale, and a majority of the intersection's nodes known to be present.
+ * Starts a leader with an open timescale that knows the intersection's other nodes to be present.
  */
 const scheduling = (state = newest()): Playing => {
   const play = played(state);
@@ -55,7 +58,7 @@ const scheduling = (state = newest()): Playing => {
 };
 
 describe('a leader', () => {
-  test('opens the timescale of its term, with its bound to the last one', () => {
+  test('opens the timescale of its term with a bound on its offset from the previous timescale', () => {
     const play = played();
     const related = [
       { term: 7, boundMs: 1 },
@@ -69,7 +72,7 @@ describe('a leader', () => {
     });
   });
 
-  test('widens the bound by the clock drift until it proposes it', () => {
+  test('widens the bound by the clock drift that accumulates before the proposal', () => {
     const play = new Play(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
     play.hear(kept(8, [{ term: 1, boundMs: 3 }]));
     play.pass(10_000);
@@ -78,28 +81,28 @@ describe('a leader', () => {
     expect(commandOf(said)).toMatchObject({ to: { term: 1, boundMs: 3 + grownMs } });
   });
 
-  test('leaves a timescale that it does not know unrelated', () => {
+  test('does not relate its timescale to a timescale for which it has no bound', () => {
     expect(commandOf(played().hear(kept(8)))).not.toHaveProperty('to');
   });
 
-  test('grants as soon as its timescale is committed', () => {
+  test('starts granting as soon as its timescale is committed', () => {
     const play = played();
     const open = commandOf(play.hear(kept()));
-    if (!open) throw new Error('it opens nothing');
+    if (!open) throw new Error('expected a timescale.open command');
     play.hear(committed(open));
     for (const peer of NODES.slice(1)) play.hear(present(peer, START_MS + OFFSET_MS));
     const said = play.pass(timing.retryMs);
     expect(commandOf(said)).toMatchObject({ kind: 'right.grant', term: 2, intersection: 'x1' });
   });
 
-  test('requests a thing once, and again if there is no answer', () => {
+  test('sends a request once, and retries it if there is no response', () => {
     const play = scheduling();
     expect(requests(play.pass(timing.retryMs))).toHaveLength(1);
     expect(requests(play.pass(timing.retryMs))).toHaveLength(0);
     expect(requests(play.pass(timing.retryMs))).toHaveLength(1);
   });
 
-  test('requests a rejected thing again at the next step, as things are then', () => {
+  test('recomputes a rejected request and retries it at the next step', () => {
     const play = scheduling();
     const [first] = requests(play.pass(timing.retryMs));
     play.hear(answered(first?.ticket ?? 0, ['no']));
@@ -108,7 +111,7 @@ describe('a leader', () => {
     expect(second?.command).not.toEqual(first?.command);
   });
 
-  test('follows a committed grant with the next at once, until enough is granted', () => {
+  test('proposes the next grant immediately after a commit, until the schedule is far enough ahead', () => {
     const splits = [
       { stage: 'ns', splitS: 13 },
       { stage: 'ew', splitS: 11 },
@@ -123,7 +126,7 @@ describe('a leader', () => {
     expect(requests(play.pass(timing.retryMs))).toEqual([]);
   });
 
-  test('never stops: for five minutes there is always enough granted', () => {
+  test('keeps the schedule far enough ahead throughout a five-minute run', () => {
     const play = scheduling();
     let untilMs = 0;
     for (let k = 0; k < 500; k += 1) {
@@ -140,14 +143,14 @@ describe('a leader', () => {
 });
 
 describe('presence', () => {
-  test('only nodes known in this term count as present', () => {
+  test('only presence reports from the current term count', () => {
     const play = played(newest());
     play.hear(kept());
     for (const peer of NODES.slice(1)) play.hear(present(peer, START_MS + OFFSET_MS, 1));
     expect(requests(play.pass(timing.retryMs))).toEqual([]);
   });
 
-  test('a late report of presence takes nothing back', () => {
+  test('an outdated presence report does not overwrite a newer report', () => {
     const play = scheduling();
     play.hear(present('n1e', 3));
     const command = commandOf(play.pass(timing.retryMs));
@@ -156,7 +159,7 @@ describe('presence', () => {
     });
   });
 
-  test('a leader that has not settled does not count itself', () => {
+  test('a leader that has not settled does not count itself as present', () => {
     const play = new Play(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
     for (const peer of NODES.slice(1)) play.hear(joined(peer));
     play.hear(restored(newest()));
@@ -167,7 +170,7 @@ describe('presence', () => {
     expect(requests(play.pass(timing.retryMs))).toHaveLength(1);
   });
 
-  test('a node that has left the view is granted nothing', () => {
+  test('a node that has left the membership view is granted nothing', () => {
     const play = scheduling();
     play.hear({ type: 'membership.left', peer: 'n1w', how: 'goodbye', reason: 'bye' });
     const command = commandOf(play.pass(timing.retryMs));
@@ -176,25 +179,25 @@ describe('presence', () => {
   });
 });
 
-describe('a node that is not the leader', () => {
+describe('leadership', () => {
   test.each([
-    ['another is elected', { type: 'election.elected', leader: 'n1e', term: 3 }],
-    ['it has lost the election', { type: 'election.lost', reason: 'nobody answers', term: 2 }],
-    ['its clock has jumped', { type: 'clock.jumped', byMs: 9_000 }],
-  ] as const)('proposes nothing more when %s', (_, event) => {
+    ['another node is elected', { type: 'election.elected', leader: 'n1e', term: 3 }],
+    ['it loses leadership', { type: 'election.lost', reason: 'no response', term: 2 }],
+    ['its clock jumps', { type: 'clock.jumped', byMs: 9_000 }],
+  ] as const)('a leader stops proposing when %s', (_, event) => {
     const play = scheduling();
     play.hear(event as Parameters<Playing['hear']>[0]);
     expect(play.value).toBe('following');
     expect(requests(play.pass(5_000))).toEqual([]);
   });
 
-  test('goes on when it is elected itself', () => {
+  test('a leader keeps scheduling when it is notified of its own election', () => {
     const play = scheduling();
     play.hear({ type: 'election.elected', leader: 'n1n', term: 2 });
     expect(play.value).toBe('scheduling');
   });
 
-  test('proposes nothing as a follower, but knows what is committed', () => {
+  test('a follower proposes nothing, but tracks the committed state', () => {
     const play = played();
     const state = apply(newest(), { kind: 'right.enter', node: 'n1e', incarnation: 2 });
     play.hear(restored(newest()));
@@ -204,7 +207,7 @@ describe('a node that is not the leader', () => {
   });
 });
 
-test('without a shared intersection a leader opens no timescale', () => {
+test('a leader opens no timescale if the district has no shared intersection', () => {
   const play = new Play(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
   expect(requests(play.hear(kept()))).toEqual([]);
   expect(requests(play.pass(5_000))).toEqual([]);

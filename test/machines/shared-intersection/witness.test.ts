@@ -1,4 +1,4 @@
-/** The status that the nodes of a shared intersection report to operators. */
+/** Tests the status that the nodes of a shared intersection report to operators. */
 import { describe, expect, test } from 'vitest';
 import { witnessMachine } from '../../../machines/shared-intersection/witness.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
@@ -14,7 +14,9 @@ const ask = (forMs = 60_000) =>
   ({ type: 'phases.ask', reply, forMs, from: 'o', group: 'g', incarnation: 1, bytes: 9 }) as const;
 const shown = (lamps: Record<string, 'red' | 'green'>) => ({ type: 'lamps.shown', lamps }) as const;
 
-/** A stage on timescale 1 that begins at an instant of the node's clock. */
+/**
+ * Creates a committed grant for a stage on timescale 1 that starts at `atMs` on the node's clock.
+ */
 const grant = (stage: string, atMs: number, more: { plan?: string; call?: string } = {}) => {
   const fromMs = atMs + OFFSET_MS;
   const untilMs = fromMs + 20_000;
@@ -50,15 +52,15 @@ const watched = (): Playing => {
 };
 const tells = (said: Parameters<typeof sent>[0]) => sent(said).map(({ message }) => message);
 
-test('a node reports nothing if one node serves the whole intersection, or it serves none', () => {
+test('a node reports nothing unless it serves a shared intersection', () => {
   for (const intersection of [town(1).intersections[0] ?? null, null]) {
     const play = new Play(witnessMachine, { id: 'n1', intersection });
     expect(play.hear(ask())).toEqual([]);
   }
 });
 
-describe('an operator who subscribes', () => {
-  test('learns at once what is lit', () => {
+describe('a subscribed operator', () => {
+  test('immediately receives the current stage', () => {
     const play = played();
     expect(tells(play.hear(ask()))).toEqual([
       { type: 'phases.tell', intersection: 'x1', moment: 'asked', mode: 'shared' },
@@ -69,7 +71,7 @@ describe('an operator who subscribes', () => {
     expect(tells(play.hear(ask()))).toMatchObject([{ moment: 'asked', stage: 'ns', plan: 'p' }]);
   });
 
-  test('also learns that a stage is lit if it begins at that moment', () => {
+  test('also receives a `lit` report for a stage that starts at the time of subscription', () => {
     const play = watched();
     play.hear(grant('ns', 12_000));
     play.pass(2_000);
@@ -83,7 +85,7 @@ describe('an operator who subscribes', () => {
     expect(tells(play.pass(100))).toEqual([]);
   });
 
-  test('learns of plans and calls when they are committed', () => {
+  test('is notified of plans and calls when they are committed', () => {
     const play = watched();
     const call = { id: 'c', intersection: 'x1', group: 'E', forS: 9 };
     expect(tells(play.hear(committed({ kind: 'preempt.call', ...call })))).toMatchObject([
@@ -99,7 +101,7 @@ describe('an operator who subscribes', () => {
     ]);
   });
 
-  test('receives nothing after the time that was asked for, and no alarm is set for that', () => {
+  test('receives nothing after the subscription expires, and the node returns to `unwatched`', () => {
     const play = played();
     play.hear(ask(1_000));
     play.pass(1_001);
@@ -111,7 +113,7 @@ describe('an operator who subscribes', () => {
 });
 
 describe('a stage', () => {
-  test('is reported as lit when its time has come and the lamps show it, once', () => {
+  test('is reported as lit once, when its start time has passed and the lamps show green', () => {
     const play = watched();
     play.hear(grant('ns', 12_000, { plan: 'p', call: 'c' }));
     expect(tells(play.pass(2_000))).toEqual([]);
@@ -122,7 +124,7 @@ describe('a stage', () => {
     expect(tells(play.hear(shown({ N: 'green', E: 'red' })))).toEqual([]);
   });
 
-  test('that follows without a change of lamps is reported when its time has come', () => {
+  test('that starts without a lamp change is reported at its start time', () => {
     const play = watched();
     play.hear(grant('ns', 12_000));
     play.pass(2_000);
@@ -132,7 +134,7 @@ describe('a stage', () => {
     expect(tells(play.pass(1_000))).toMatchObject([{ moment: 'lit', stage: 'ns', plan: 'p' }]);
   });
 
-  test('is reported again when it is made longer for a transit vehicle', () => {
+  test('is reported again when it is extended for a transit vehicle', () => {
     const play = watched();
     play.hear(grant('ns', 12_000));
     play.pass(2_000);
@@ -142,14 +144,14 @@ describe('a stage', () => {
     ]);
   });
 
-  test('without a group of this node is left to other nodes', () => {
+  test('is not reported by a node that controls none of its signal groups', () => {
     const play = watched();
     play.hear(grant('ew', 12_000));
     play.pass(2_000);
     expect(tells(play.hear(shown({ E: 'green' })))).toEqual([]);
   });
 
-  test('that no lamp shows is not reported', () => {
+  test('is not reported if no lamp shows it', () => {
     const play = watched();
     play.hear(grant('ns', 12_000));
     play.pass(2_000);
@@ -158,7 +160,7 @@ describe('a stage', () => {
   });
 });
 
-describe('a call for a group that is green already', () => {
+describe('a call for a signal group that is already green', () => {
   const lit = () => {
     const play = watched();
     play.hear(grant('ns', 12_000, { call: 'c' }));
@@ -168,7 +170,7 @@ describe('a call for a group that is green already', () => {
   };
   const call = { intersection: 'x1', group: 'N', forS: 9 };
 
-  test('is reported as served: a transit vehicle, and a preemption that is renewed', () => {
+  test('is reported as served if it is a transit priority call or a renewed preemption', () => {
     const transit = committed({ kind: 'priority.call', id: 't', ...call });
     expect(tells(lit().hear(transit))).toMatchObject([{ moment: 'taken' }, { moment: 'lit' }]);
     const again = committed({ kind: 'preempt.call', id: 'c', ...call });

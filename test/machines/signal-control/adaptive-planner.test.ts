@@ -1,6 +1,6 @@
 /**
- * The adaptive planner, as tables and properties: its advice, that it is bounded, and that it is a
- * pure function.
+ * Table and property tests of the adaptive planner: its decisions in typical situations, and that
+ * its output is valid and deterministic.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -21,19 +21,19 @@ const view = (...words: Parameters<typeof traffic>) => ({
 
 describe('the adaptive planner', () => {
   test.each([
-    ['goes on while a queue leaves and nobody waits elsewhere', [0, 0, 0], [], null],
-    ['ends a green on which nobody comes when somebody waits elsewhere', [], [0, 0], B],
-    ['lets a platoon pass before one who comes later', [0, 0, 0, 1, 3], [9], null],
-    ['does not hold many for one who is far off', [14], [0, 0, 0, 0, 0, 0], B],
+    ['holds the green while a queue discharges and there is no other demand', [0, 0, 0], [], null],
+    ['ends an unused green when vehicles wait on another approach', [], [0, 0], B],
+    ['lets a platoon pass before serving a vehicle that arrives later', [0, 0, 0, 1, 3], [9], null],
+    ['does not delay a long queue for a single distant vehicle', [14], [0, 0, 0, 0, 0, 0], B],
   ])('%s', (_, a, b, advised) => {
     expect(planNextStage(view(a, b))).toBe(advised);
   });
 
-  test('does not count on vehicles that stand at a green', () => {
+  test('discounts vehicles that do not move at green', () => {
     expect(planNextStage(view([0, 0, 0], [0], { stuck: ['a'] }))).toBe(B);
   });
 
-  test('serves a group that has waited too long, whatever else there is', () => {
+  test('serves an overdue signal group regardless of other traffic', () => {
     const many = Array.from({ length: 30 }, () => 0);
     expect(planNextStage(view(many, [], { overdue: ['b'] }))).toBe(B);
     expect(planNextStage(view(many, [0], { overdue: ['a'] }))).toBe(null);
@@ -44,14 +44,14 @@ describe('the adaptive planner', () => {
   });
 });
 
-test('a stage that serves more is chosen instead of one that wastes green', () => {
+test('the planner prefers a stage that serves more signal groups', () => {
   const both = { id: 'wide', green: ['b', 'c'] };
   const c = { ...junction.groups[1], id: 'c' } as (typeof junction.groups)[number];
   const wide = { ...junction, groups: [...junction.groups, c], adaptiveStages: [both] };
   expect(planNextStage({ ...view([], [0, 0]), intersection: wide })).toBe(both);
 });
 
-/** Anything that sensors may report of any intersection. */
+/** Generates arbitrary traffic estimates for random intersections. */
 const anyView = fc
   .record({
     seed: fc.integer({ min: 1, max: 1_000_000 }),
@@ -81,8 +81,8 @@ const anyView = fc
 describe.each([
   ['the planner', planNextStage],
   ['actuated control', (one: Parameters<typeof planNextStage>[0]) => actuate(one, 20_000)],
-])('%s, whatever is expected anywhere', (_, control) => {
-  test('names a stage of the intersection that is not green, or none', () => {
+])('%s, for any intersection and traffic estimate', (_, control) => {
+  test('returns either null or a stage of the intersection other than the current stage', () => {
     fc.assert(
       fc.property(anyView, (one) => {
         const advised = control(one);
@@ -93,7 +93,7 @@ describe.each([
     );
   });
 
-  test('gives the same advice for the same input', () => {
+  test('returns the same decision for the same input', () => {
     fc.assert(
       fc.property(
         anyView,

@@ -1,4 +1,7 @@
-/** What the signal controller does by order of people: flashing, dark, a stage, fixed times. */
+/**
+ * Tests the stage controller under operator overrides: flashing, dark, a held stage and fixed-time
+ * control.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
@@ -17,11 +20,11 @@ const flashes = (said: readonly Emitted[]) =>
 const sequences = (said: readonly Emitted[]) =>
   said.filter((event) => event.type === 'lamps.show' && !event.flash);
 
-describe('flashing or dark lamps', () => {
+describe('a flashing or dark override', () => {
   test.each([
     ['flash', 'amber'],
     ['dark', 'dark'],
-  ] as const)('%s is asked of the driver again and again, and nothing else', (order, lamps) => {
+  ] as const)('repeats the %s command to the driver and sends no sequences', (order, lamps) => {
     const play = ready();
     play.pass(30_000);
     expect(flashes(give(play, { order }))).toEqual([lamps]);
@@ -30,7 +33,7 @@ describe('flashing or dark lamps', () => {
     expect(sequences(said)).toEqual([]);
   });
 
-  test('stay whoever calls for green', () => {
+  test('takes precedence over a preemption', () => {
     const play = ready();
     give(play, { order: 'flash' });
     play.pass(30_000);
@@ -38,14 +41,14 @@ describe('flashing or dark lamps', () => {
     expect(sequences(play.pass(60_000))).toEqual([]);
   });
 
-  test('are there at once when the node starts again', () => {
+  test('takes effect immediately after a node restart', () => {
     const play = ready();
     give(play, { order: 'flash' });
     expect(flashes(play.pass(1_000))).toEqual(['amber']);
     expect(greensOf(play)).toEqual([]);
   });
 
-  test('end through red, as after any start', () => {
+  test('ends with all-red, like a normal start-up', () => {
     const play = ready();
     give(play, { order: 'flash' });
     play.pass(30_000);
@@ -57,8 +60,8 @@ describe('flashing or dark lamps', () => {
   });
 });
 
-describe('a stage', () => {
-  test('is held until the next order, and then the plan goes on', () => {
+describe('a stage override', () => {
+  test('holds the stage until the next order, and the plan resumes when the override ends', () => {
     const play = ready();
     play.hear(adopt(plan(20, 20)));
     play.pass(10_000);
@@ -76,7 +79,7 @@ describe('a stage', () => {
     expect(greensOf(play, sinceMs).map(({ stage }) => stage)).toEqual(['A', 'B', 'A', 'B']);
   });
 
-  test('gives way to a preemption', () => {
+  test('yields to a preemption', () => {
     const play = ready();
     give(play, { order: 'stage', of: 'B' });
     play.pass(60_000);
@@ -86,7 +89,7 @@ describe('a stage', () => {
   });
 });
 
-test('fixed-time control follows the plan, whatever the sensors say, until it ends', () => {
+test('a fixed-time override follows the plan and ignores sensors until it ends', () => {
   const place = new SensedIntersection();
   place.play.hear(adopt(plan(20, 20)));
   const busy = (second: number) => (second % 60 < 30 ? traffic([1], []) : traffic([], [1]));

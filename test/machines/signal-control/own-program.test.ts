@@ -1,7 +1,7 @@
 /**
- * The timetable of an intersection's own program: lamps follow it to the second, whatever its greens
- * look like, and find back to it after calls. The real driver rejects nothing, and the judge finds
- * nothing unsafe.
+ * Tests the timetable of an intersection's own program. For any arrangement of greens, the lamps
+ * must follow the timetable to the second and return to it after calls. The real lamp driver must
+ * reject no sequence, and the safety checker must find no violation.
  *
  * @module-tag long
  */
@@ -17,19 +17,22 @@ import { withTimetable } from '../any-timetable.ts';
 import { lampPath } from '../lamp-path.ts';
 
 const SEEDS = 20;
-/** Timers of both sides, and the steps of the run. */
+/** Allowance for late timers in the node and the driver, and for the simulation step size. */
 const SLACK_MS = 1800;
 const time = (offsetMs: number) =>
   ({ type: 'timekeeper.synced', offsetMs, boundMs: 0, term: 1, isOwn: false }) as const;
 
-/** How long before and after a change of the timetable the lamps may show either. */
+/** Tolerance around each timetable change, within which either lamp state is accepted. */
 const LATE_MS = 450;
 
-/** What a group is to show at an instant of the cluster's time; undefined during its changes. */
+/**
+ * Returns the expected lamp state of a signal group at a cluster time, or undefined near a change.
+ */
 const lampAt = (intersection: Intersection, id: string, atMs: number): Lamp | undefined => {
   const [program] = intersection.programs ?? [];
   const group = intersection.groups.find((one) => one.id === id);
-  if (!program?.timetable || !group) throw new Error('it has a timetable');
+  if (!program?.timetable || !group)
+    throw new Error('expected a timetable and a known signal group');
   const cycleMs = program.timetable.cycleS * 1000;
   const since = (fromS: number) =>
     (((atMs - (program.offsetS + fromS) * 1000) % cycleMs) + cycleMs) % cycleMs;
@@ -82,7 +85,10 @@ const started = (seed: number) => {
 const cycleMsOf = ({ programs }: Intersection): number =>
   (programs?.[0]?.timetable?.cycleS ?? 0) * 1000;
 
-/** The change of the program that has just begun, a minimum green, and the change after it. */
+/**
+ * Upper bound on the wait for a preemption: a stage change that has just started, a minimum green
+ * and another stage change.
+ */
 const longestWaitMs = (intersection: Intersection): number => {
   const changes = ownProgram(intersection)?.steps.map(({ changeMs }) => changeMs) ?? [];
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
@@ -102,7 +108,7 @@ const favour = (intersection: string, group: string) =>
   }) as const;
 
 describe('a program with a timetable', () => {
-  test('is followed to the second, also if the cluster’s time is known later', () => {
+  test('is followed to the second, even if cluster time is synchronised late', () => {
     for (let seed = 0; seed < SEEDS; seed += 1) {
       const { random, intersection, offsetMs, path, expectInStep, expectSafe } = started(seed);
       const isLate = random() < 0.5;
@@ -117,7 +123,7 @@ describe('a program with a timetable', () => {
     }
   });
 
-  test('is followed again after preemptions, which are served soon', () => {
+  test('serves preemptions promptly and resumes afterwards', () => {
     for (let seed = 100; seed < 100 + SEEDS; seed += 1) {
       const { random, intersection, offsetMs, path, expectInStep, expectSafe } = started(seed);
       path.hear(time(offsetMs));

@@ -1,6 +1,7 @@
 /**
- * Calls while sensors control the lamps, and events that must not matter: alarms of other machines.
- * These are rules for any traffic; none depends on a state of the machine.
+ * Tests preemption and priority calls under sensor control, and that timers of other machines have
+ * no effect. The assertions hold for any traffic and do not depend on the machine's internal
+ * states.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -13,13 +14,15 @@ import { greensOf, timing } from './two-stage-intersection.ts';
 const queue = (count: number) => Array.from({ length: count }, () => 0);
 const none = () => traffic([], []);
 
-/** Since when each lamp has been green, in ms; undefined for a lamp that is not green. */
+/**
+ * Returns the time at which the signal group turned green, in ms, or undefined if it is not green.
+ */
 const greenSince = ({ shown }: SensedIntersection, group: 'a' | 'b'): number | undefined => {
   const isGreen = ({ lamps }: { lamps: Lamps }) => lamps[group] === 'green';
   const last = shown.findLastIndex((one) => !isGreen(one));
   return shown[last + 1]?.t;
 };
-/** How long until `group` is green, in ms. */
+/** Runs until `group` is green, and returns the elapsed time in ms. */
 const untilGreen = (
   kerb: SensedIntersection,
   group: 'a' | 'b',
@@ -32,11 +35,11 @@ const untilGreen = (
 const CHANGE_MS = 3_000;
 const STEP_MS = 1_000;
 
-describe('a call during sensor control', () => {
+describe('under sensor control', () => {
   const busyA = () => traffic(queue(9), []);
   const busyB = () => traffic([], queue(9));
 
-  test('for a red group gets green after one change, however many vehicles come for the other', () => {
+  test('a preemption for a red group gets green after one stage change, regardless of other traffic', () => {
     const kerb = new SensedIntersection().drive(30, busyA);
     kerb.play.hear(call('b'));
     const waitedMs = untilGreen(kerb, 'b', busyA);
@@ -46,7 +49,7 @@ describe('a call during sensor control', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('for the present green keeps it until the call is over, then sensors go on', () => {
+  test('a preemption for the current green holds it until cleared, and sensor control then resumes', () => {
     const kerb = new SensedIntersection().drive(10, busyA);
     const sinceMs = greenSince(kerb, 'a');
     kerb.play.hear(call('a'));
@@ -59,7 +62,7 @@ describe('a call during sensor control', () => {
   });
 
   test.each(['before', 'while', 'after'])(
-    'for the former green keeps it or gets it again, if it comes %s the lamps begin to change',
+    'a preemption for the ending green keeps or restores it when received %s the lamps start to change',
     (moment) => {
       const kerb = new SensedIntersection().drive(20, busyA).drive(1, busyB);
       if (moment !== 'before') kerb.drive(1, busyB);
@@ -73,7 +76,7 @@ describe('a call during sensor control', () => {
     },
   );
 
-  test('is served even if the sensors fall silent meanwhile', () => {
+  test('a preemption is served even if the sensors stop reporting', () => {
     const kerb = new SensedIntersection().drive(20, busyA);
     kerb.play.hear(call('b'));
     kerb.play.hear({ type: 'arrivals.lost', reason: 'test' });
@@ -85,7 +88,7 @@ describe('a call during sensor control', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('of a transit vehicle lengthens its own green, though others wait', () => {
+  test('a transit priority call extends its green even though other vehicles are waiting', () => {
     const endedMs = (isCalled: boolean) => {
       const kerb = new SensedIntersection().drive(10, busyA);
       const sinceMs = greenSince(kerb, 'a') ?? Number.NaN;
@@ -98,7 +101,7 @@ describe('a call during sensor control', () => {
     expect(endedMs(true)).toBeGreaterThan(endedMs(false));
   });
 
-  test('of a transit vehicle does not wait for all who arrive on the other approach', () => {
+  test('a transit priority call does not wait for all arrivals on the other approach', () => {
     const kerb = new SensedIntersection().drive(10, busyA);
     kerb.play.hear(priority('b'));
     expect(untilGreen(kerb, 'b', busyA)).toBeLessThanOrEqual(15 * STEP_MS);
@@ -106,7 +109,7 @@ describe('a call during sensor control', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('at any moment, in any traffic, gets green within a minimum and two changes, and lights nothing unsafe', () => {
+  test('a preemption at any time and in any traffic gets green safely within a minimum green and two stage changes', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const draw = seeded(seed);
       const some = () => queue(Math.floor(draw() * 5)).map(() => Math.floor(draw() * 15));
@@ -123,7 +126,7 @@ describe('a call during sensor control', () => {
   });
 });
 
-describe('an alarm of another machine', () => {
+describe('a timer of another machine', () => {
   const lifeOf = (seed: number, isDisturbed: boolean) => {
     const draw = seeded(seed);
     const some = () => queue(Math.floor(draw() * 5)).map(() => Math.floor(draw() * 15));
@@ -140,12 +143,12 @@ describe('an alarm of another machine', () => {
     return { shown: kerb.shown, greens: greensOf(kerb.play) };
   };
 
-  test.each([1, 2, 3, 4, 5])('changes neither lamps nor reports: seed %i', (seed) => {
+  test.each([1, 2, 3, 4, 5])('affects neither the lamps nor the reports (seed %i)', (seed) => {
     expect(lifeOf(seed, true)).toEqual(lifeOf(seed, false));
   });
 });
 
-test('a new contract changes how early sequences are sent from then on', () => {
+test('a new cluster configuration changes the lead time of subsequent sequences', () => {
   const kerb = new SensedIntersection('fixed').drive(120, none);
   const sequenceLeadMs = timing.sequenceLeadMs + 1_000;
   const leads = () => {

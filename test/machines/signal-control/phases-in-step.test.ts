@@ -1,6 +1,7 @@
 /**
- * The signal controller under a plan: it comes into step with the cluster's time, within the bounds
- * of its greens, and stays there. (Force-offs and offsets as in NTCIP 1202.)
+ * Tests that the stage controller synchronises with a plan and cluster time, keeps its greens
+ * within their bounds while doing so, and stays synchronised. Force-offs and offsets follow NTCIP
+ * 1202.
  *
  * @module-tag long
  */
@@ -22,7 +23,8 @@ import {
 } from './two-stage-intersection.ts';
 
 /**
- * By how much the splits of a plan fall short of the least greens, and how much they have to spare.
+ * Returns the total time by which a plan's splits fall short of the minimum greens, and the total
+ * time by which they exceed them.
  */
 const roomOf = (intersection: Intersection, { splits }: Plan['intersections'][number]) => {
   const stages = splits.flatMap(
@@ -37,8 +39,10 @@ const roomOf = (intersection: Intersection, { splits }: Plan['intersections'][nu
   return { lackMs: sum((ms) => Math.max(0, -ms)), roomMs: sum((ms) => Math.max(0, ms)) };
 };
 
-describe('with a plan and the cluster’s time', () => {
-  /** Where in the cycle the green of A begins, once the node is in step. */
+describe('with a plan and cluster time', () => {
+  /**
+   * Runs until the node is synchronised, and returns the start of stage A's green within the cycle.
+   */
   const phaseOf = (play: Playing, { cycleS }: Plan, offsetMs: number) => {
     play.pass(15 * 60_000);
     const last = greensOf(play).findLast(({ stage }) => stage === 'A');
@@ -51,15 +55,18 @@ describe('with a plan and the cluster’s time', () => {
     [17, 1234],
     [54, 987_654],
     [30, -55_000],
-  ])('it comes into step: offset %d s, cluster time ahead by %d ms', (offsetS, offsetMs) => {
-    const play = ready();
-    play.hear(adopt(plan(25, 30, offsetS)));
-    play.hear(time(offsetMs));
-    expect(phaseOf(play, plan(25, 30), offsetMs)).toBeCloseTo(offsetS * 1000, 3);
-    expect(greensOf(play, play.nowMs - 60_000)).toMatchObject([{ mode: 'coordinated' }, {}]);
-  });
+  ])(
+    'the controller synchronises with an offset of %d s and cluster time ahead by %d ms',
+    (offsetS, offsetMs) => {
+      const play = ready();
+      play.hear(adopt(plan(25, 30, offsetS)));
+      play.hear(time(offsetMs));
+      expect(phaseOf(play, plan(25, 30), offsetMs)).toBeCloseTo(offsetS * 1000, 3);
+      expect(greensOf(play, play.nowMs - 60_000)).toMatchObject([{ mode: 'coordinated' }, {}]);
+    },
+  );
 
-  test('and lengthens and shortens greens only within bounds while it does', () => {
+  test('greens stay within their bounds during the transition', () => {
     for (let offsetS = 0; offsetS < 55; offsetS += 3) {
       const play = ready();
       play.hear(adopt(plan(25, 30, offsetS)));
@@ -67,13 +74,13 @@ describe('with a plan and the cluster’s time', () => {
       play.pass(5 * 60_000);
       for (const { stage, greenMs } of greensOf(play)) {
         expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5200 : 8200);
-        // A is planned beyond its maximum; B is stretched, but not beyond its own.
+        // The plan gives A more than its maximum green. B is extended only up to its maximum.
         expect(greenMs).toBeLessThanOrEqual(stage === 'A' ? 20_000 + LATE_MS : 30_000);
       }
     }
   });
 
-  test('it stays in step when the cluster’s time moves a little', () => {
+  test('the controller stays synchronised when cluster time shifts slightly', () => {
     const play = ready();
     play.hear(adopt(plan(25, 30)));
     for (let k = 0; k < 400; k += 1) {
@@ -85,7 +92,7 @@ describe('with a plan and the cluster’s time', () => {
     }
   });
 
-  test('a stage whose split is all minimum green is not stretched: the next one makes up for it', () => {
+  test('a stage whose split allows only its minimum green is not extended, and the next stage compensates', () => {
     const play = ready();
     const tight = plan(10, 30);
     play.hear(adopt(tight));
@@ -101,7 +108,7 @@ describe('with a plan and the cluster’s time', () => {
     }
   });
 
-  test('any intersection comes into step with any plan that leaves it room', () => {
+  test('any intersection synchronises with any plan that has enough slack', () => {
     let tried = 0;
     for (let seed = 0; seed < 90; seed += 1) {
       const random = seeded(seed);
@@ -128,7 +135,7 @@ describe('with a plan and the cluster’s time', () => {
     expect(tried).toBeGreaterThan(30);
   });
 
-  test('it follows a new plan from the next decision on', () => {
+  test('a new plan takes effect from the next stage decision', () => {
     const play = ready();
     play.hear(adopt(plan(25, 30)));
     play.hear(time(0));
@@ -137,7 +144,7 @@ describe('with a plan and the cluster’s time', () => {
     expect(phaseOf(play, plan(15, 45), 0)).toBeCloseTo(7000, 3);
   });
 
-  test('it takes the plan from a snapshot too', () => {
+  test('the controller also loads the plan from a snapshot', () => {
     const play = ready();
     const state = { voters: [], members: [], plan: plan(25, 30) };
     play.hear({ type: 'replica.restored', index: 9, term: 1, state });

@@ -1,7 +1,7 @@
 /**
- * The signal controller with sensors: greens end by the expected traffic and never before their
- * minimum, they wait for vehicles inside the intersection, and without sensors the controller falls
- * back to the plan or to fixed times.
+ * Tests the stage controller with sensors. Greens end according to the traffic estimate but never
+ * before their minimum, and the next green waits for vehicles inside the intersection. Without
+ * sensors, the controller falls back to the plan or to fixed times.
  */
 import { describe, expect, test } from 'vitest';
 import { seeded } from '../../transport/seeded-random.ts';
@@ -18,7 +18,7 @@ describe('adaptive control', () => {
     expect(kerb.modes).toContain('adaptive');
   });
 
-  test('gives green to waiting vehicles as soon as the other minimum green is over', () => {
+  test('serves waiting vehicles as soon as the current minimum green has elapsed', () => {
     const kerb = new SensedIntersection().drive(30, () => traffic([], [0, 0]));
     const [first, second] = greensOf(kerb.play);
     expect([first?.stage, second?.stage]).toEqual(['A', 'B']);
@@ -27,7 +27,7 @@ describe('adaptive control', () => {
     expect(apartMs).toBeLessThan(9500);
   });
 
-  test('delays the next green until nobody is inside, but only for a few seconds', () => {
+  test('delays the next green while vehicles are inside the intersection, but only for a few seconds', () => {
     const changeMs = (inside: number) => {
       const kerb = new SensedIntersection().drive(30, () => traffic([], [0], { inside }));
       const [first, second] = greensOf(kerb.play);
@@ -38,7 +38,7 @@ describe('adaptive control', () => {
     expect(waitedMs).toBeLessThan(7500);
   });
 
-  test('rests in the present green while nobody is in sight, whatever the plan', () => {
+  test('rests in the current green while no vehicle is detected, regardless of the plan', () => {
     const kerb = new SensedIntersection();
     kerb.play.hear(adopt(plan(20, 20)));
     kerb.play.hear(time(0));
@@ -46,7 +46,7 @@ describe('adaptive control', () => {
     expect(greensOf(kerb.play)).toHaveLength(1);
   });
 
-  test('lights nothing unsafe and keeps every minimum green, whatever the sensors expect', () => {
+  test('causes no safety violation and respects every minimum green for any traffic estimate', () => {
     for (let seed = 1; seed <= 30; seed += 1) {
       const draw = seeded(seed);
       const some = () => queue(Math.floor(draw() * 6)).map(() => Math.floor(draw() * 15));
@@ -59,7 +59,7 @@ describe('adaptive control', () => {
   });
 });
 
-describe('when the sensors fall silent', () => {
+describe('when the sensors stop reporting', () => {
   const lost = { type: 'arrivals.lost', reason: 'test' } as const;
   const comesTo = (kerb: SensedIntersection, control: string) => {
     kerb.drive(20, () => traffic([], [0, 0])).play.hear(lost);
@@ -69,30 +69,30 @@ describe('when the sensors fall silent', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   };
 
-  test('the controller follows the plan and the cluster’s time, if it knows them', () => {
+  test('the controller runs coordinated if it has a plan and cluster time', () => {
     const kerb = new SensedIntersection();
     kerb.play.hear(adopt(plan(20, 20)));
     kerb.play.hear(time(0));
     comesTo(kerb, 'coordinated');
   });
 
-  test('the controller follows the plan alone while it does not know the cluster’s time', () => {
+  test('the controller runs the plan at fixed times if cluster time is unknown', () => {
     const kerb = new SensedIntersection();
     kerb.play.hear(adopt(plan(20, 20)));
     comesTo(kerb, 'fixed');
   });
 
-  test('the stages go on freely if there is no plan', () =>
+  test('the controller runs in free operation if there is no plan', () =>
     comesTo(new SensedIntersection(), 'free'));
 
-  test('the green ends even if nothing reports that the sensors are lost', () => {
+  test('the green ends even if no `arrivals.lost` event is received', () => {
     const kerb = new SensedIntersection().drive(30, () => traffic([0, 0], []));
     kerb.drive(30, () => undefined);
     expect(kerb.stages).toContain('B');
   });
 });
 
-describe('when traffic waits longer than foreseen', () => {
+describe('when traffic waits longer than predicted', () => {
   const own = {
     id: 'day',
     offsetS: 0,
@@ -105,7 +105,7 @@ describe('when traffic waits longer than foreseen', () => {
       greens: { a: [{ fromS: 0, untilS: 20 }], b: [{ fromS: 25, untilS: 35 }] },
     },
   };
-  /** Ten vehicles that stand at the stop line of `a`, whatever its lamps show. */
+  /** Returns an estimate with ten vehicles that stay queued at `a` regardless of its lamps. */
   const standing = (waitedS: number) => {
     const vehicles = queue(10).map((etaS) => ({ groups: ['a'], etaS, waitedS }));
     return traffic([], [], { lanes: [{ lane: 'A_0', vehicles }] });
@@ -113,7 +113,7 @@ describe('when traffic waits longer than foreseen', () => {
   const doubts = ({ play }: SensedIntersection) =>
     play.told.flatMap(({ event }) => (event.type === 'phases.doubted' ? [event.forS] : []));
 
-  test('its own program runs for ten minutes, and then adaptive control again', () => {
+  test('the controller falls back to its own program for ten minutes, then resumes adaptive control', () => {
     const kerb = new SensedIntersection('adaptive', { ...junction, programs: [own] });
     kerb.play.hear(time(0));
     kerb.drive(500, (k) => standing(k));
@@ -125,7 +125,7 @@ describe('when traffic waits longer than foreseen', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('adaptive control goes on where it foresees that many wait, or nobody waits for long', () => {
+  test('adaptive control continues if long waits are predicted or actual waits are short', () => {
     const full = () => {
       const vehicles = queue(60).map((etaS) => ({ groups: ['a'], etaS, waitedS: 90 }));
       return traffic([], [0, 0], { lanes: [{ lane: 'A_0', vehicles }] });
@@ -136,15 +136,15 @@ describe('when traffic waits longer than foreseen', () => {
     }
   });
 
-  test('an intersection without a program of its own has nothing else to run', () => {
+  test('an intersection without its own program stays under adaptive control', () => {
     const kerb = new SensedIntersection('adaptive').drive(500, (k) => standing(k));
     expect(doubts(kerb)).toEqual([]);
     expect(kerb.modes.at(-1)).toBe('adaptive');
   });
 });
 
-describe('the control that the district file allows', () => {
-  test('fixed: sensors change nothing', () => {
+describe('the control mode from the district file', () => {
+  test('fixed: sensors have no effect', () => {
     const kerb = new SensedIntersection('fixed').drive(120, () => traffic([0, 0], []));
     expect(kerb.modes).not.toContain('adaptive');
     expect(kerb.stages).toContain('B');
@@ -161,7 +161,7 @@ describe('the control that the district file allows', () => {
     expect(((second?.fromMs ?? 0) - (first?.fromMs ?? 0)) / 1000).toBeCloseTo(53, -1);
   });
 
-  test('coordinated: actuated control runs until there is a plan and a time', () => {
+  test('coordinated: actuated control runs until a plan and cluster time are available', () => {
     const kerb = new SensedIntersection('coordinated').drive(40, () => traffic([], [0]));
     expect(kerb.modes.at(-1)).toBe('actuated');
     kerb.play.hear(adopt(plan(20, 20)));

@@ -1,5 +1,6 @@
 /**
- * The signal controller: what it sends to the lamps, when it sends it, and when it sends nothing.
+ * Tests which sequences the stage controller sends to the lamp driver, when it sends them, and when
+ * it must send none.
  */
 import { describe, expect, test } from 'vitest';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
@@ -21,12 +22,12 @@ import {
 
 const shows = (said: readonly Emitted[]) => only(said, 'lamps.show');
 
-describe('it lights nothing', () => {
+describe('the controller sends no sequence', () => {
   test.each([
-    ['without a driver', crossroads, []],
+    ['without a lamp driver', crossroads, []],
     ['without an intersection', null, ['lamps.ready']],
     [
-      'at a shared intersection, which is never green without a right of way',
+      'at a shared intersection, where every green requires a right of way',
       shared,
       ['lamps.ready'],
     ],
@@ -36,12 +37,12 @@ describe('it lights nothing', () => {
     for (const type of heard) play.hear({ type });
     play.hear(adopt(plan(20, 20)));
     play.hear(time(0));
-    play.hear({ type: 'lamps.refused', reason: 'out of place' });
+    play.hear({ type: 'lamps.refused', reason: 'unexpected sequence' });
     play.pass(300_000);
     expect(shows(play.told.map(({ event }) => event))).toEqual([]);
   });
 
-  test('after a stop: it leaves the lamps, whatever they report', () => {
+  test('after the node starts to shut down, regardless of what the driver reports', () => {
     const play = ready();
     play.pass(20_000);
     expect(typesOf(play.hear({ type: 'node.stopping' }))).toEqual(['lamps.leave']);
@@ -52,7 +53,7 @@ describe('it lights nothing', () => {
     expect(play.value).toBe('stopped');
   });
 
-  test('until it knows that whatever was lit before is over', () => {
+  test('until the driver reports that the previous sequence has ended', () => {
     const play = played();
     play.hear({ type: 'lamps.ready' });
     expect(shows(play.pass(60_000))).toEqual([]);
@@ -62,8 +63,8 @@ describe('it lights nothing', () => {
   });
 });
 
-describe('it starts', () => {
-  test('with red that lasts as long as any amber and red clearance, then the first stage', () => {
+describe('the controller starts', () => {
+  test('with all-red for the longest amber and red clearance, followed by the first stage', () => {
     const [first] = shows(ready().pass(timing.retryMs));
     const startMs = 100_000 + timing.retryMs;
     expect(first?.timelines['a']?.[0]).toEqual({ lamp: 'red', untilMs: startMs + 5000 + LATE_MS });
@@ -72,7 +73,7 @@ describe('it starts', () => {
   });
 
   test.each(['flashingRed', 'flashingAmber', 'dark'] as const)(
-    'from a driver that was left alone and shows %s',
+    'when an idle driver shows %s',
     (lamp) => {
       const play = played();
       play.hear(shown(lamp, 'flashingRed'));
@@ -82,8 +83,8 @@ describe('it starts', () => {
   );
 });
 
-describe('it never commands a colour', () => {
-  test('only timed sequences that all end in red', () => {
+describe('the controller never commands a colour directly', () => {
+  test('it sends only timed sequences that end in red', () => {
     const play = ready();
     const said = shows(play.pass(600_000));
     expect(said.length).toBeGreaterThan(20);
@@ -99,7 +100,7 @@ describe('it never commands a colour', () => {
     }
   });
 
-  test('each with minimum green, amber and red clearance', () => {
+  test('every sequence respects minimum green, amber and red clearance', () => {
     const play = ready();
     for (const { timelines } of shows(play.pass(600_000))) {
       const a = timelines['a'] ?? [];
@@ -124,7 +125,7 @@ describe('it never commands a colour', () => {
     }
   });
 
-  test('each is sent sequenceLeadMs before the green before it ends', () => {
+  test('every sequence is sent `sequenceLeadMs` before the preceding green ends', () => {
     const play = ready();
     play.pass(7000);
     const [green] = greensOf(play);
@@ -135,8 +136,8 @@ describe('it never commands a colour', () => {
   });
 });
 
-describe('without a plan it runs freely', () => {
-  test('every stage in turn, no longer than its maximum green', () => {
+describe('without coordination, the controller', () => {
+  test('runs every stage in turn, for at most its maximum green', () => {
     const play = ready();
     play.pass(120_000);
     const greens = greensOf(play);
@@ -147,7 +148,7 @@ describe('without a plan it runs freely', () => {
     ]);
   });
 
-  test('and by a plan’s splits alone while it does not know the time', () => {
+  test('uses only the splits of a plan while cluster time is unknown', () => {
     const play = ready();
     play.hear(adopt(plan(25, 30)));
     play.pass(70_000);
@@ -158,7 +159,7 @@ describe('without a plan it runs freely', () => {
     ]);
   });
 
-  test('and it ignores a plan of other intersections', () => {
+  test('ignores a plan for other intersections', () => {
     const play = ready();
     const { intersections, ...rest } = plan(25, 30);
     play.hear(adopt({ ...rest, intersections: intersections.map((i) => ({ ...i, id: 'y' })) }));
@@ -167,8 +168,8 @@ describe('without a plan it runs freely', () => {
   });
 });
 
-describe('a driver that', () => {
-  test('rejects a sequence is not asked again at once: the node waits until all lamps are red and starts again', () => {
+describe('if the lamp driver', () => {
+  test('rejects a sequence, the node waits until all lamps are red and then restarts from all-red', () => {
     const play = ready();
     play.pass(20_000);
     play.hear(shown('green', 'red'));
@@ -182,7 +183,7 @@ describe('a driver that', () => {
     });
   });
 
-  test('is lost gets nothing until it is back, and then a start from red', () => {
+  test('disconnects, the node sends nothing until it reconnects and then restarts from all-red', () => {
     const play = ready();
     play.pass(20_000);
     play.hear({ type: 'lamps.lost', reason: 'gone' });

@@ -1,4 +1,7 @@
-/** Fixtures for tests of preemption: calls, and a driver that shows what it was sent. */
+/**
+ * Fixtures for preemption tests: call events, and a fake lamp driver that executes the sequences it
+ * receives.
+ */
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -19,7 +22,7 @@ export const input = (group: string, active: boolean) =>
 export const button = (group: string) =>
   ({ type: 'lamps.input', input: 'call', group, active: true }) as const;
 
-/** Lets time pass while the driver follows what it was sent. */
+/** Advances time while a fake lamp driver executes the most recent sequence. */
 export const pass = (play: Playing, ms: number) => {
   const untilMs = play.nowMs + ms;
   while (play.nowMs < untilMs) {
@@ -36,7 +39,7 @@ export const pass = (play: Playing, ms: number) => {
   }
 };
 
-/** A node in the first second of the green of `stage`. */
+/** Starts a node and runs it until the green of `stage` has just begun. */
 export const inGreenOf = (stage: string, intersection: Intersection = crossroads) => {
   const play = ready(intersection);
   for (let k = 0; k < 2000 && greensOf(play).at(-1)?.stage !== stage; k += 1) pass(play, 100);

@@ -1,7 +1,8 @@
 /**
- * Random preemptions: any intersection, calls for any of its groups at any moment, and late timers.
- * The driver rejects nothing, the safety judge finds nothing unsafe, called groups get green within
- * the time that safety needs, and afterwards every stage has its turn again.
+ * Randomised preemption tests with random intersections, calls for any signal group at any time,
+ * and late timers. The lamp driver must reject no sequence, and the safety checker must find no
+ * violation. Called groups must get green within the time that safety requires, and every stage
+ * must be served again afterwards.
  *
  * @module-tag long
  */
@@ -16,13 +17,13 @@ import { only } from '../play.ts';
 
 const SEEDS = 60;
 const CALLS = 12;
-/** Timers of both sides, the steps of the run, and the red of a group that gets green again. */
+/**
+ * Allowance for late timers in the node and the driver, the simulation step size, and the red
+ * between two greens of the same signal group.
+ */
 const SLACK_MS = 1800;
 
-/**
- * Two changes and two minimum greens: the present one, and the one to which the lamps were
- * changing.
- */
+/** Upper bound on the wait for a preemption: two stage changes and the longest minimum green. */
 const longestWaitMs = (intersection: Intersection): number => {
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
   const greens = intersection.stages.map((stage) => minGreenMs(intersection, stage) + LATE_MS);
@@ -58,8 +59,8 @@ const started = (seed: number) => {
 type Started = ReturnType<typeof started>;
 
 /**
- * Runs until `group` is green and held; gives how long that took, in milliseconds. A green that is
- * about to end when the call comes ends first.
+ * Runs until `group` is green and held, and returns the elapsed time in milliseconds. A green that
+ * is about to end when the call arrives ends first.
  */
 const untilGreen = ({ path, intersection }: Started, group: string): number => {
   const sinceMs = path.clock.now();
@@ -78,7 +79,7 @@ const nothingWrong = (seed: number, { path }: Started) => {
 };
 
 describe('random preemptions', () => {
-  test('get green within two changes and a minimum green, and keep it while they stand', () => {
+  test('get green within two stage changes and a minimum green, and hold it while they are active', () => {
     const waits: number[] = [];
     for (let seed = 0; seed < SEEDS; seed += 1) {
       const run = started(seed);
@@ -104,7 +105,7 @@ describe('random preemptions', () => {
     expect(waits).toHaveLength(SEEDS * CALLS);
   }, 120_000);
 
-  test('light nothing unsafe, even if many are called, replaced and cleared at any moment', {
+  test('cause no safety violation when many are called, replaced and cleared at random times', {
     tags: 'long',
     timeout: 120_000,
   }, () => {

@@ -1,6 +1,6 @@
 /**
- * Preemption and transit signal priority at one intersection, in the terms of NTCIP 1202. The
- * change of stage for a call is as safe as any other.
+ * Tests preemption and transit signal priority at one intersection, using the terms of NTCIP 1202.
+ * A stage change for a call must be as safe as any other stage change.
  */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -28,8 +28,8 @@ import {
   timing,
 } from './two-stage-intersection.ts';
 
-describe('a preemption for a red group', () => {
-  test('ends the present green at its minimum, then amber and red clearance follow', () => {
+describe('a preemption for a red signal group', () => {
+  test('ends the current green at its minimum, followed by amber and red clearance', () => {
     const { play, fromMs } = inGreenOf('B');
     play.hear(call('a'));
     pass(play, 200);
@@ -44,7 +44,7 @@ describe('a preemption for a red group', () => {
     ]);
   });
 
-  test('ends the present green at once if its minimum is over', () => {
+  test('ends the current green immediately if its minimum has elapsed', () => {
     const { play } = inGreenOf('B');
     pass(play, 10_000);
     const atMs = play.nowMs;
@@ -53,7 +53,7 @@ describe('a preemption for a red group', () => {
     expect((lastShow(play)?.timelines['b']?.[0]?.untilMs ?? 0) - atMs).toBeLessThan(300);
   });
 
-  test('replaces the stage to which the lamps are already changing', () => {
+  test('replaces the next stage even if the stage change has already started', () => {
     const three: Intersection = {
       ...crossroads,
       groups: [...crossroads.groups, { ...crossroads.groups[0], id: 'c' } as never],
@@ -69,7 +69,7 @@ describe('a preemption for a red group', () => {
     expect((greensOf(play).at(-1)?.fromMs ?? 0) - changedAtMs).toBeLessThanOrEqual(5100);
   });
 
-  test('gets a stage of its own if no stage gives its group a protected green', () => {
+  test('gets a dedicated stage if no stage gives its signal group a protected green', () => {
     const yields: Intersection = {
       ...crossroads,
       conflicts: [],
@@ -86,8 +86,8 @@ describe('a preemption for a red group', () => {
   });
 });
 
-describe('a standing preemption', () => {
-  test('keeps its green beyond the maximum, in short sequences that end by themselves', () => {
+describe('an active preemption', () => {
+  test('holds its green beyond the maximum, using short sequences that expire on their own', () => {
     const { play } = inGreenOf('A');
     play.hear(call('a'));
     pass(play, 40_000);
@@ -100,8 +100,8 @@ describe('a standing preemption', () => {
 
   test.each([
     ['is cleared', (play: Playing) => play.hear(clear('a'))],
-    ['has lasted its time', (play: Playing) => pass(play, 21_000)],
-  ])('gives the others their green soon after it %s', (_, end) => {
+    ['expires', (play: Playing) => pass(play, 21_000)],
+  ])('lets the other stages resume soon after it %s', (_, end) => {
     const { play } = inGreenOf('A');
     play.hear(call('a', { forS: 40 }));
     pass(play, 20_000);
@@ -110,7 +110,7 @@ describe('a standing preemption', () => {
     expect(greensOf(play).at(-1)).toMatchObject({ stage: 'B', mode: 'free' });
   });
 
-  test('is not held once more by a node that stood still when it ran out', () => {
+  test('is not extended by a node that was paused when it expired', () => {
     const { play } = inGreenOf('A');
     pass(play, 1500);
     play.hear(call('a', { forS: 30 }));
@@ -125,7 +125,7 @@ describe('a standing preemption', () => {
     expect(endsMs()).toBe(wasMs);
   });
 
-  test('is cleared from the log by the node when it has run out', () => {
+  test('is cleared from the log by the node when it expires', () => {
     const { play } = inGreenOf('A');
     play.hear(call('a', { forS: 10 }));
     pass(play, 9900);
@@ -139,7 +139,7 @@ describe('a standing preemption', () => {
     expect(asked()).toMatchObject([{ command: { kind: 'preempt.clear', id: 'ca' } }]);
   });
 
-  test('begins after its delay, by the clock of the node that received it', () => {
+  test('starts after its delay, measured on the clock of the receiving node', () => {
     const { play } = inGreenOf('A');
     play.hear(call('a', { afterS: 5 }));
     pass(play, 4900);
@@ -148,7 +148,7 @@ describe('a standing preemption', () => {
     expect(play.value).toEqual({ green: 'held' });
   });
 
-  test('is served after earlier ones, and after every input of the cabinet', () => {
+  test('is served after earlier preemptions and after all cabinet inputs', () => {
     const { play } = inGreenOf('A');
     play.hear(call('b'));
     play.hear(call('a'));
@@ -165,7 +165,7 @@ describe('a standing preemption', () => {
     expect(greensOf(play).at(-1)).toMatchObject({ stage: 'A' });
   });
 
-  test('changes nothing if a node that catches up receives it together with its end', () => {
+  test('has no effect if a lagging node receives the call and the clear together', () => {
     const { play } = inGreenOf('B');
     const shows = play.told.length;
     play.hear(call('a'));
@@ -175,7 +175,7 @@ describe('a standing preemption', () => {
     expect(only(said, 'lamps.show')).toEqual([]);
   });
 
-  test('is taken from a snapshot, and is over if a snapshot does not have it', () => {
+  test('is restored from a snapshot, and ends if a later snapshot omits it', () => {
     const { play } = inGreenOf('A');
     const state = { voters: [], members: [] };
     const preemptions = [{ ...place('b'), forS: 60 }];
@@ -192,7 +192,7 @@ describe('a standing preemption', () => {
     expect(greensOf(play).at(-1)).toMatchObject({ stage: 'A', mode: 'free' });
   });
 
-  test('is ignored if it is for another intersection or an unknown group', () => {
+  test('is ignored if it is for another intersection or an unknown signal group', () => {
     const { play } = inGreenOf('B');
     play.hear(committed({ kind: 'preempt.call', ...place('a'), intersection: 'y', forS: 60 }));
     play.hear(call('z'));
@@ -202,8 +202,8 @@ describe('a standing preemption', () => {
   });
 });
 
-describe('a preempt input of the cabinet', () => {
-  test('needs no leader, plan or time, and stands as long as it is active', () => {
+describe('a cabinet preempt input', () => {
+  test('needs no leader, plan or cluster time, and holds the green as long as it is active', () => {
     const { play } = inGreenOf('B');
     play.hear(input('a', true));
     pass(play, 15_000);
@@ -218,7 +218,7 @@ describe('a preempt input of the cabinet', () => {
     ).toEqual([]);
   });
 
-  test('is dropped with its driver, which reports it again when it is back', () => {
+  test('is dropped when the driver disconnects, because the driver reports it again on reconnection', () => {
     const { play } = inGreenOf('A');
     play.hear(input('a', true));
     pass(play, 1000);
@@ -226,7 +226,7 @@ describe('a preempt input of the cabinet', () => {
     expect(play.snapshot.context.calls).toEqual([]);
   });
 
-  test('has the first green if it was active before the start', () => {
+  test('gets the first green if it was active before start-up', () => {
     const play = ready();
     play.hear(input('b', true));
     pass(play, 15_000);
@@ -235,7 +235,7 @@ describe('a preempt input of the cabinet', () => {
 });
 
 describe('after a preemption', () => {
-  test('the intersection comes into step with its plan again, within the bounds of its greens', () => {
+  test('the intersection resynchronises with its plan and keeps its greens within their bounds', () => {
     const { play } = inGreenOf('A');
     play.hear(adopt(plan(25, 30, 17)));
     play.hear(time(1234));
@@ -263,40 +263,43 @@ describe('a transit vehicle', () => {
     while (greensOf(play).at(-1)?.stage !== 'A' || play.nowMs % 55_000 > 1000) pass(play, 100);
     return play;
   };
-  /** Where in the cycle the last green of a stage began. */
+  /** Returns the position in the cycle at which the last green of a stage started. */
   const beginOf = (play: Playing, stage: string) =>
     (greensOf(play).findLast((green) => green.stage === stage)?.fromMs ?? 0) % 55_000;
 
-  test('that waits elsewhere takes at most half of what a green has beyond its minimum', () => {
+  test('on another approach shortens the current green by at most half of the time above its minimum', () => {
     const play = inStep();
     play.hear(priority('b'));
     pass(play, 25_000);
-    // 5.2 s and half of the 14.8 s that a plan of 20 s leaves.
+    // The green lasts its minimum of 5.2 s plus half of the remaining 14.8 s of the planned 20 s.
     expect(beginOf(play, 'B')).toBeCloseTo(12_600 + 5000, -2);
   });
 
-  test('lengthens its own green, up to the maximum', () => {
+  test('extends its own green up to the maximum', () => {
     const play = inStep();
     pass(play, 46_000);
     expect(greensOf(play).at(-1)).toMatchObject({ stage: 'B', greenMs: 25_000 });
     play.hear(priority('b'));
     pass(play, 8000);
-    // 25 s were planned, 30 s are the maximum.
+    // The planned green is 25 s, and the maximum is 30 s.
     expect(play.snapshot.context.shown?.['b']).toBe('green');
     pass(play, 8000);
     expect(beginOf(play, 'A')).toBeCloseTo(5000, -2);
   });
 
-  test.each(['a', 'b'])('costs the others nothing after two cycles: group %s', (group) => {
-    const play = inStep();
-    pass(play, 30_000);
-    play.hear(priority(group));
-    pass(play, 3 * 55_000);
-    expect(beginOf(play, 'A')).toBeCloseTo(0, 3);
-    expect(play.snapshot.context.calls).toEqual([]);
-  });
+  test.each(['a', 'b'])(
+    'has no effect on the timing after two cycles (signal group %s)',
+    (group) => {
+      const play = inStep();
+      pass(play, 30_000);
+      play.hear(priority(group));
+      pass(play, 3 * 55_000);
+      expect(beginOf(play, 'A')).toBeCloseTo(0, 3);
+      expect(play.snapshot.context.calls).toEqual([]);
+    },
+  );
 
-  test('shortens a green once, even before the lamp driver has confirmed that green', () => {
+  test('shortens a green only once, even before the lamp driver has confirmed that green', () => {
     const play = ready();
     while (greensOf(play).length === 0) play.pass(100);
     play.pass(50);
@@ -304,7 +307,7 @@ describe('a transit vehicle', () => {
     expect(only(play.pass(10), 'lamps.show')).toHaveLength(1);
   });
 
-  test('does not preempt, and waits while a preemption stands', () => {
+  test('does not preempt, and waits while a preemption is active', () => {
     const { play } = inGreenOf('A');
     play.hear(call('a'));
     pass(play, 1000);

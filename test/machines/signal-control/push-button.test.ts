@@ -1,11 +1,11 @@
-/** Pedestrian calls at one intersection, and the status that operators receive. */
+/** Tests pedestrian calls at one intersection, and the status reports that operators receive. */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { sent } from '../play.ts';
 import { button, call, inGreenOf, lastShow, pass } from './preemption-events.ts';
 import { adopt, crossroads, greensOf, type Playing, plan } from './two-stage-intersection.ts';
 
-describe('a crossing on call', () => {
+describe('an on-call crossing', () => {
   const walk = { ...crossroads.groups[0], id: 'p', kind: 'pedestrian', onCall: true } as never;
   const crossing: Intersection = {
     ...crossroads,
@@ -24,7 +24,7 @@ describe('a crossing on call', () => {
   const stagesOf = (play: Playing, sinceMs = 0) =>
     greensOf(play, sinceMs).map(({ stage }) => stage);
 
-  test('with a stage of its own is skipped without a call, and served once for each call', () => {
+  test('with an exclusive stage is skipped unless called, and is served once per call', () => {
     const { play } = inGreenOf('A', crossing);
     pass(play, 80_000);
     expect(stagesOf(play)).not.toContain('P');
@@ -34,7 +34,7 @@ describe('a crossing on call', () => {
     expect(stagesOf(play, sinceMs).filter((stage) => stage === 'P')).toHaveLength(1);
   });
 
-  test('beside a movement stays red without a call, and has walk and clearance for one', () => {
+  test('that shares a stage with vehicles stays red unless called, and then gets walk and clearance', () => {
     const { play } = inGreenOf('A', beside);
     expect(lastShow(play)?.timelines['p']).toMatchObject([{ lamp: 'red' }]);
     play.hear(button('p'));
@@ -45,7 +45,7 @@ describe('a crossing on call', () => {
     expect(lastShow(play)?.timelines['p']).toMatchObject([{ lamp: 'red' }]);
   });
 
-  test('is served in every cycle under a plan, and whenever the file does not say that it is on call', () => {
+  test('is served in every cycle under a plan, or if `onCall` is not set in the district file', () => {
     const planned = inGreenOf('A', beside).play;
     planned.hear(adopt(plan(25, 30)));
     pass(planned, 60_000);
@@ -58,7 +58,7 @@ describe('a crossing on call', () => {
     expect(stagesOf(play)).toContain('P');
   });
 
-  test('keeps the rest of the green in between if nothing else is called', () => {
+  test('leaves the only other stage resting in green until it is called', () => {
     const alone: Intersection = {
       ...crossing,
       groups: [crossroads.groups[0], walk] as never,
@@ -79,7 +79,7 @@ describe('a crossing on call', () => {
   });
 });
 
-describe('an operator who subscribes', () => {
+describe('a subscribed operator', () => {
   const reply = { host: '127.0.0.1', port: 7000 };
   const ask = (forMs: number) =>
     ({
@@ -92,7 +92,7 @@ describe('an operator who subscribes', () => {
       bytes: 9,
     }) as const;
 
-  test('receives the present stage, a confirmation of each command, and the green that it leads to', () => {
+  test('receives the current stage, a confirmation of each command, and the resulting green', () => {
     const { play } = inGreenOf('A');
     expect(sent(play.hear(ask(60_000)))).toMatchObject([
       { to: reply, message: { moment: 'asked', intersection: 'x', mode: 'free', stage: 'A' } },
@@ -110,7 +110,7 @@ describe('an operator who subscribes', () => {
     expect(said.at(-1)).toMatchObject({ message: { moment: 'lit', stage: 'B', call: 'cb' } });
   });
 
-  test('receives nothing after the time that was asked for', () => {
+  test('receives nothing after the subscription expires', () => {
     const { play } = inGreenOf('A');
     play.hear(ask(1000));
     pass(play, 1100);

@@ -1,7 +1,7 @@
 /**
- * Random changes of plan: any intersection, plans from any flows with any cycle and offset, adopted
- * at any moment, and late timers. The driver, which has minimums and clearances of its own, rejects
- * nothing, and the safety judge finds nothing unsafe.
+ * Randomised plan changes with random intersections, flows, cycles, offsets and adoption times, and
+ * late timers. The lamp driver, which enforces minimum greens and clearances independently, must
+ * reject no sequence, and the safety checker must find no violation.
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
@@ -17,8 +17,8 @@ const SEEDS = 20;
 const CHANGES = 20;
 
 /**
- * First a plan as a leader makes it, then one that no leader would make: longer, shifted, and with
- * other splits.
+ * Builds a plan from random flows as the leader would, then randomly changes its cycle length,
+ * offset and splits.
  */
 const anyPlan = (random: Random, intersection: Intersection): Plan => {
   const state = {
@@ -51,7 +51,7 @@ const anyPlan = (random: Random, intersection: Intersection): Plan => {
   };
 };
 
-test('plans adopted at any moment break no minimum green and no clearance', () => {
+test('adopting plans at random times violates no minimum green or clearance', () => {
   let greens = 0;
   for (let seed = 0; seed < SEEDS; seed += 1) {
     const random = seeded(seed);

@@ -1,4 +1,7 @@
-/** An intersection with sensors and an obedient lamp driver, for tests of sensor control. */
+/**
+ * Test harness for sensor control: an intersection with sensors, and a fake lamp driver that
+ * accepts every sequence.
+ */
 import { expect } from 'vitest';
 import { phasesMachine } from '../../../machines/signal-control/phases.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -10,13 +13,13 @@ import { greensOf, timing } from './two-stage-intersection.ts';
 
 type Expecting = ReturnType<typeof traffic>;
 
-/** A node whose lamps show what it sends. */
+/** Runs a stage controller whose lamps execute the sequences that it sends. */
 export class SensedIntersection {
   readonly play;
   readonly shown: { t: number; lamps: Lamps }[] = [];
   #timelines: Record<string, { lamp: Lamps[string]; untilMs: number }[]> = {};
   #read = 0;
-  /** What else happens, ten times a second. */
+  /** Callback that runs every 100 ms of virtual time. */
   eachTenth = (): void => {};
 
   constructor(control?: Control, described = junction) {
@@ -27,7 +30,8 @@ export class SensedIntersection {
   }
 
   /**
-   * How long the sensors report what `expected` gives, in seconds; undefined: they report nothing.
+   * Runs for `seconds`, and sends the traffic estimate from `expected` once per second. Sends no
+   * estimate if `expected` returns undefined.
    */
   drive(seconds: number, expected: (second: number) => Expecting | undefined): this {
     for (let k = 0; k < seconds; k += 1) {

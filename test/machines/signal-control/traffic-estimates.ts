@@ -1,9 +1,9 @@
-/** Fixtures for tests of sensor control: traffic estimates, and an intersection for them. */
+/** Fixtures for sensor control tests: traffic estimates and a matching intersection. */
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { crossroads } from './two-stage-intersection.ts';
 
-/** An intersection without red clearance whose greens may be long. */
+/** An intersection with long maximum greens and no red clearance. */
 export const junction: Intersection = {
   ...crossroads,
   groups: crossroads.groups.map((group) => ({
@@ -14,7 +14,10 @@ export const junction: Intersection = {
   })),
 };
 
-/** Vehicles on one lane each for `a` and `b`, by when they can reach the stop line. */
+/**
+ * Creates a traffic estimate with one lane each for signal groups `a` and `b`. Each number is a
+ * vehicle's earliest arrival at the stop line, in seconds.
+ */
 export const traffic = (
   a: readonly number[],
   b: readonly number[],

@@ -1,7 +1,4 @@
-/**
- * Fixtures for tests of the signal controller: an intersection with two stages, its plans, and
- * events.
- */
+/** Fixtures for stage controller tests: a two-stage intersection, its plans, and events. */
 import { phasesMachine } from '../../../machines/signal-control/phases.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
@@ -10,7 +7,7 @@ import { lan } from '../../../protocol/district/timing.ts';
 import { Play } from '../play.ts';
 
 export const timing = lan();
-/** Green planned beyond the minimum, because timers come late. */
+/** Margin that the controller adds to the minimum green, because timers can fire late. */
 export const LATE_MS = 200;
 
 const group = (id: string, rest: Partial<Group> = {}): Group => ({
@@ -70,7 +67,7 @@ export const played = (intersection: Intersection | null = crossroads) =>
 
 export type Playing = ReturnType<typeof played>;
 
-/** A node whose driver has just become ready, with all lamps red. */
+/** Starts a node whose lamp driver has just become ready, with all lamps red. */
 export const ready = (intersection?: Intersection) => {
   const play = played(intersection);
   play.hear({ type: 'lamps.shown', lamps: {} });
@@ -78,7 +75,7 @@ export const ready = (intersection?: Intersection) => {
   return play;
 };
 
-/** The greens that were reported: stage, start and length in ms. */
+/** Returns the reported greens, each with its stage, mode, and start and duration in ms. */
 export const greensOf = (play: Playing, sinceMs = 0) =>
   play.told.flatMap(({ atMs, event }) =>
     event.type === 'phases.changed' && atMs >= sinceMs

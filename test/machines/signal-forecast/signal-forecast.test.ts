@@ -1,6 +1,6 @@
 /**
- * What can be said of signals ahead, and what cannot. `test/tools/forecasts.test.ts` compares
- * forecasts with what lamps then do.
+ * Tests which signal changes can be forecast and which cannot. `test/tools/forecasts.test.ts`
+ * compares forecasts with the actual lamp changes.
  */
 import { describe, expect, test } from 'vitest';
 import { nodeForecast } from '../../../actors/observability/node-forecast.ts';
@@ -15,8 +15,8 @@ const forecast = (play: Playing): Record<string, GroupForecast> => {
   return Object.fromEntries(groups.map((one) => [one.group, one]));
 };
 
-/** A green of A lasts 12 s and one of B 20 s. Amber and red clearance take 5 s. */
-test('without a plan, the greens to come are known to the tenth of a second', () => {
+/** Stage A is green for 12 s and stage B for 20 s. Amber and red clearance take 5 s in total. */
+test('without a plan, upcoming greens are forecast to a tenth of a second', () => {
   const { play } = inGreenOf('A');
   const { a, b } = forecast(play);
   const endMs = a?.greenEnd?.likelyMs ?? 0;
@@ -31,7 +31,7 @@ test('without a plan, the greens to come are known to the tenth of a second', ()
 });
 
 describe('a preemption', () => {
-  test('of the cabinet has no end that is known, and so the others have no latest green', () => {
+  test('from a cabinet input has no known end, so other signal groups have no latest green start', () => {
     const { play } = inGreenOf('A');
     play.hear(input('a', true));
     pass(play, 1000);
@@ -43,7 +43,7 @@ describe('a preemption', () => {
     }
   });
 
-  test('of the district ends at its time or earlier', () => {
+  test('from the log ends no later than its expiry time', () => {
     const { play } = inGreenOf('A');
     play.hear(call('a', { forS: 60 }));
     pass(play, 1000);
@@ -53,7 +53,7 @@ describe('a preemption', () => {
     expect(b?.greenStart?.latestMs).toBeLessThan(70_000);
   });
 
-  test('that is announced leaves nothing certain after its beginning', () => {
+  test('with a delayed start makes all changes after that start uncertain', () => {
     const { play } = inGreenOf('A');
     play.hear(call('b', { afterS: 20 }));
     pass(play, 1000);
@@ -64,6 +64,6 @@ describe('a preemption', () => {
   });
 });
 
-test('nothing is known of lamps that no driver shows', () => {
+test('there is no forecast without a lamp driver', () => {
   expect(forecast(played())).toEqual({});
 });

@@ -1,6 +1,6 @@
 /**
- * Shows which traffic estimate the `arrivals` machine makes of sensor readings, what it sends to
- * the leader and to neighbours, and that it reports lost sensors.
+ * Tests how the `arrivals` machine estimates traffic from sensor readings, which messages it sends
+ * to the leader and to neighbours, and that it reports sensor loss.
  */
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
@@ -30,7 +30,7 @@ const expected = (play: Watching) =>
   play.told.map(({ event }) => event).findLast((event) => event.type === 'arrivals.expected') as
     | FactAs<'arrivals.expected'>
     | undefined;
-/** Sends the same readings for so many steps. */
+/** Sends the same readings for `count` one-second steps. */
 const steps = (play: Watching, count: number, ...readings: VehicleReading[]) => {
   for (let k = 0; k < count; k += 1) {
     play.pass(1000);
@@ -54,7 +54,7 @@ describe('the traffic estimate', () => {
     expect(far?.etaS).toBeCloseTo(150 / (13.9 * 0.95), 0);
   });
 
-  test('gives the total standing time of each waiting vehicle', () => {
+  test('includes the total stopped time of each waiting vehicle', () => {
     const play = watching();
     steps(play, 7, car('x', 5));
     expect(expected(play)?.lanes[0]?.vehicles[0]?.waitedS).toBe(7);
@@ -62,7 +62,7 @@ describe('the traffic estimate', () => {
     expect(expected(play)?.lanes[0]?.vehicles[0]?.waitedS).toBe(7);
   });
 
-  test('lists no vehicle inside the junction, but counts those that stand there', () => {
+  test('does not list vehicles inside the junction, but counts those that are stopped there', () => {
     const play = watching();
     play.hear(
       read(car('in', 0, { place: 'inside' }), car('out', 0, { place: 'inside', speedMps: 9 })),
@@ -70,7 +70,7 @@ describe('the traffic estimate', () => {
     expect(expected(play)).toMatchObject({ inside: 1, lanes: [] });
   });
 
-  test('counts a vehicle that was held up inside the junction until it has picked up speed', () => {
+  test('counts a vehicle that was held up inside the junction until it has accelerated', () => {
     const play = watching();
     const inside = (speedMps: number) => car('in', 0, { place: 'inside', speedMps });
     const counted = (stoodS: number, speedMps: number) => {
@@ -85,11 +85,11 @@ describe('the traffic estimate', () => {
   });
 });
 
-describe('a first vehicle that stands', () => {
+describe('a vehicle that is stopped at the head of the queue', () => {
   test.each([
     ['green', 'stuck'],
     ['greenPermissive', 'barred'],
-  ] as const)('at %s for a while makes its group %s, and no other group', (lamp, word) => {
+  ] as const)('at %s for several seconds marks only its own signal group as %s', (lamp, word) => {
     const play = watching();
     play.hear(lamps(lamp));
     steps(play, 5, car('x', 5));
@@ -98,7 +98,7 @@ describe('a first vehicle that stands', () => {
     expect(expected(play)).toMatchObject({ stuck: [], barred: [], [word]: ['a'] });
   });
 
-  test('at red for two minutes makes its group overdue', () => {
+  test('at red for two minutes marks its signal group as overdue', () => {
     const play = watching();
     play.hear(lamps('red'));
     steps(play, 120, car('x', 5));
@@ -109,7 +109,7 @@ describe('a first vehicle that stands', () => {
 });
 
 describe('the leader', () => {
-  /** One car arrives every other second. */
+  /** Simulates one arriving car every two seconds. */
   const drive = (play: Watching, seconds: number) => {
     for (let k = 0; k < seconds / 2; k += 1) steps(play, 2, car(`car ${play.nowMs}`, 5));
   };
@@ -124,7 +124,7 @@ describe('the leader', () => {
     { group: 'b', perHour: 0, used: 0 },
   ];
 
-  test('gets the flow of each group once a minute', () => {
+  test('receives the flow of each signal group once a minute', () => {
     const play = watching();
     play.hear(elected('n2'));
     drive(play, 58);
@@ -134,7 +134,7 @@ describe('the leader', () => {
     expect(told(play)).toEqual([1, 2, 3].map(() => ({ to: 'n2', message })));
   });
 
-  test('gets no flows before it is elected, nor without sensor readings', () => {
+  test('receives no flows before it is elected, or without sensor readings', () => {
     const play = watching();
     play.hear(elected('n2'));
     play.hear({ type: 'election.lost', term: 1, reason: 'silence' });
@@ -144,7 +144,7 @@ describe('the leader', () => {
     expect(told(play)).toEqual([]);
   });
 
-  test('gets the flows of its own sensors without a message', () => {
+  test('receives the flows from its own sensors as a local event', () => {
     const play = watching();
     play.hear(elected('n1'));
     drive(play, 70);
@@ -170,7 +170,7 @@ describe('neighbours', () => {
       ({ message }) => message.type === 'arrivals.forecast',
     );
 
-  test('get a forecast every other second, and one empty forecast when no vehicle leaves any more', () => {
+  test('receive a forecast every two seconds, and one empty forecast when departures stop', () => {
     const play = between();
     play.hear(lamps('green'));
     steps(play, 5, car('x', 5), car('y', 12));
@@ -187,7 +187,7 @@ describe('neighbours', () => {
     [undefined, true],
     [false, false],
   ] as const)(
-    'are believed unless the district file turns forecasts off (forecasts: %s)',
+    'have their forecasts used unless the district file disables forecasts (forecasts: %s)',
     (said, isHeeded) => {
       const play = between(said);
       const departS = [0, 1, 2, 3];
@@ -208,34 +208,37 @@ describe('neighbours', () => {
   );
 });
 
-describe('a neighbour whose street is full', () => {
+describe('a full street reported by a neighbour', () => {
   const links = [{ from: 'x', to: 'y', lengthM: 300, speedMps: 14, fromGroups: ['a'] }];
   const full = { type: 'arrivals.forecast' as const, intersection: 'y', streets: [], full: ['x'] };
 
   test.each([
     [undefined, ['a']],
     [false, []],
-  ] as const)('makes the greens towards it count as stuck (forecasts: %s)', (forecasts, stuck) => {
-    const play = new Play(arrivalsMachine, {
-      id: 'n1',
-      intersection: { ...crossroads, ...(forecasts !== undefined && { forecasts }) },
-      links,
-    });
-    play.hear(heard('n2', full));
-    steps(play, 1, car('x', 5));
-    expect(expected(play)?.stuck).toEqual(stuck);
-    steps(play, 6, car('x', 5));
-    expect(expected(play)?.stuck).toEqual([]);
-  });
+  ] as const)(
+    'marks the signal groups that lead into it as stuck, unless disabled (forecasts: %s)',
+    (forecasts, stuck) => {
+      const play = new Play(arrivalsMachine, {
+        id: 'n1',
+        intersection: { ...crossroads, ...(forecasts !== undefined && { forecasts }) },
+        links,
+      });
+      play.hear(heard('n2', full));
+      steps(play, 1, car('x', 5));
+      expect(expected(play)?.stuck).toEqual(stuck);
+      steps(play, 6, car('x', 5));
+      expect(expected(play)?.stuck).toEqual([]);
+    },
+  );
 });
 
-describe('silent sensors', () => {
+describe('sensors that stop reporting', () => {
   test('are reported as lost once', () => {
     const play = watching();
     steps(play, 2, car('x', 5));
     expect(play.value).toBe('sighted');
     expect(play.pass(10_000)).toEqual([
-      { type: 'arrivals.lost', reason: 'the sensors have fallen silent' },
+      { type: 'arrivals.lost', reason: 'the sensors have stopped reporting' },
     ]);
     expect(play.value).toBe('blind');
   });

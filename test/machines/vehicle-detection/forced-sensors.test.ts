@@ -1,6 +1,6 @@
 /**
- * What people ordered stands in place of a sensor, whatever kind it is, and the sensor itself is still
- * judged by what it reports.
+ * Tests that an operator override replaces the readings of any kind of sensor, and that fault
+ * diagnostics still use the real readings.
  */
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
@@ -61,7 +61,9 @@ class Street {
     this.#play.hear({ type: 'orders.changed', orders });
   }
 
-  /** Repeats readings. Returns for which groups somebody waits after the last. */
+  /**
+   * Repeats the readings for `seconds`, and returns the signal groups that have demand afterwards.
+   */
   read(seconds: number, readings: Reading[], more: Partial<Read> = {}): string[] {
     for (let second = 0; second < seconds; second += 1) {
       this.#play.pass(1000);
@@ -88,12 +90,12 @@ class Street {
 
 describe.each([
   ['a loop', 'w', [covered]],
-  ['a loop, by its lane', 'W_0', [covered, upstream]],
-  ['a loop, by its approach', 'W', [covered, upstream]],
+  ['a loop, addressed by its lane', 'W_0', [covered, upstream]],
+  ['a loop, addressed by its approach', 'W', [covered, upstream]],
   ['a camera', 'W_0 0', [stretch]],
-  ['vehicles that report themselves, by their lane', 'W_0', [car]],
+  ['connected vehicles, addressed by their lane', 'W_0', [car]],
 ] as const)('%s', (_, name, occupied) => {
-  test('calls nobody while it is forced empty, and calls again afterwards', () => {
+  test('places no call while it is forced empty, and resumes calling afterwards', () => {
     const street = new Street();
     expect(street.read(5, [...occupied])).toEqual(['a']);
     street.order([name, false]);
@@ -102,7 +104,7 @@ describe.each([
     expect(street.read(5, [...occupied])).toEqual(['a']);
   });
 
-  test('calls its groups while it is forced occupied, though nobody is there', () => {
+  test('calls its signal groups while it is forced occupied, even without vehicles', () => {
     const street = new Street();
     street.read(5, [...occupied]);
     const empty = occupied.flatMap((one): Reading[] =>
@@ -117,7 +119,7 @@ describe.each([
   });
 });
 
-test('a lane whose sensors have other names is known by its groups', () => {
+test('a forced lane is matched by its signal groups if its sensors use different names', () => {
   const movements = [{ link: 0, from: 'x.W', to: 'x.E' }];
   const groups = junction.groups.map((one) => (one.id === 'a' ? { ...one, movements } : one));
   const intersection = { ...junction, groups };
@@ -131,7 +133,7 @@ test('a lane whose sensors have other names is known by its groups', () => {
   expect(only(said, 'arrivals.expected')[0]?.lanes).toMatchObject([{ lane: 'E_0' }]);
 });
 
-test('a lane that has never reported anything calls the groups of the district file', () => {
+test('a forced lane that has never reported calls the signal groups from the district file', () => {
   const [first] = junction.groups;
   const movements = [{ link: 0, from: 'N_1', to: 'S_0' }];
   const groups = junction.groups.map((one) => (one === first ? { ...one, movements } : one));
@@ -146,7 +148,7 @@ test('a lane that has never reported anything calls the groups of the district f
   ]);
 });
 
-test('a push button that is forced calls its crossing, and one that is forced off does not', () => {
+test('a push button calls its crossing when forced on, but not when forced off', () => {
   const people = (waiting: number): { people: PeopleReading[] } => ({
     people: [{ group: 'b', waiting }],
   });
@@ -158,8 +160,8 @@ test('a push button that is forced calls its crossing, and one that is forced of
   expect(street.read(3, [loop()], people(2))).toEqual([]);
 });
 
-describe('a fault', () => {
-  test('is found behind a forced value, and none is made by one', () => {
+describe('a sensor fault', () => {
+  test('is detected while the sensor is forced, and is never caused by a forced value', () => {
     const street = new Street();
     street.order(['w', false], ['e', true]);
     const works = loop({ loop: 'e', lanes: ['E_0'], groups: ['b'] });
@@ -167,13 +169,13 @@ describe('a fault', () => {
       street.read(5, [covered, works]);
       street.read(5, [covered, { ...works, passed: 1, occupancy: 0.2 }]);
     }
-    // Covered for ten minutes, but never at green: a queue.
+    // The loop was occupied for ten minutes but never during green, which indicates a queue.
     expect(street.faults).toEqual([]);
     for (let k = 0; k < 3; k += 1) street.read(1, [loop({ passed: 90 }), works]);
     expect(street.faults).toEqual(['w']);
   });
 
-  test('calls nobody while its sensor is forced empty', () => {
+  test('places no recall while the sensor is forced empty', () => {
     const street = new Street();
     const broken = loop({ passed: 90 });
     street.read(5, [broken]);

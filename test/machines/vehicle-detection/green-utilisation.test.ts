@@ -1,4 +1,4 @@
-/** Shows how the use of green is measured, step by step. */
+/** Tests how green utilisation is measured at each sensor step. */
 import { describe, expect, test } from 'vitest';
 import {
   greenUseOf,
@@ -25,7 +25,9 @@ const place: Intersection = {
   ],
 };
 
-/** The first vehicle of each lane, when it could be at the stop line, and how long it has stood. */
+/**
+ * The first vehicle on each lane, with its earliest arrival at the stop line and its waiting time.
+ */
 type Firsts = readonly (readonly [lane: string, group: string, etaS: number, waitedS?: number])[];
 
 const used = (group: string, steps: readonly (readonly [Lamps, Firsts])[]) => {
@@ -51,8 +53,8 @@ const used = (group: string, steps: readonly (readonly [Lamps, Firsts])[]) => {
 const green: Lamps = { a: 'green', turn: 'greenPermissive', b: 'red' };
 const red: Lamps = { a: 'red', turn: 'red', b: 'green' };
 
-describe('green use', () => {
-  test('is the part of all time, red included, in which a vehicle is at the stop line at green', () => {
+describe('green utilisation', () => {
+  test('is the fraction of total time, including red, with a vehicle at the stop line during green', () => {
     const queue: Firsts = [['W_0', 'a', 0]];
     const steps = [
       [green, queue],
@@ -63,7 +65,7 @@ describe('green use', () => {
     expect(used('a', steps)).toBeCloseTo(0.5, 9);
   });
 
-  test("is that of the group's busiest lane", () => {
+  test('is measured on the busiest lane of the signal group', () => {
     const steps = [
       [green, [['W_0', 'a', 0]]],
       [
@@ -77,16 +79,16 @@ describe('green use', () => {
     expect(used('a', steps)).toBe(1);
   });
 
-  test('does not grow while all vehicles are far away', () => {
+  test('does not increase while all vehicles are far from the stop line', () => {
     expect(used('a', [[green, [['W_0', 'a', 6]]]])).toBe(0);
   });
 
-  test('is full while a queue drives off, however slowly one vehicle follows the other', () => {
+  test('is 1 while a queue discharges, regardless of headways', () => {
     const steps = [4, 2.5, 3.5, 2.5].map((etaS) => [green, [['W_0', 'a', etaS, 20]]] as const);
     expect(used('a', steps)).toBe(1);
   });
 
-  test('counts a third for a permissive green of a group that also has a protected one', () => {
+  test('weights a permissive green by one third if the signal group also has a protected green', () => {
     expect(used('turn', [[green, [['W_2', 'turn', 0]]]])).toBeCloseTo(1 / 3, 9);
     expect(used('turn', [[{ ...red, turn: 'green' }, [['W_2', 'turn', 0]]]])).toBe(1);
   });

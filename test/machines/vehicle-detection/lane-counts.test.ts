@@ -1,6 +1,6 @@
 /**
- * Shows the traffic estimate where sensors count vehicles without identifying them: induction
- * loops, and cameras that watch a stretch of lane.
+ * Tests the traffic estimate for sensors that count vehicles without identifying them: induction
+ * loops, and cameras that cover a lane segment.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -48,7 +48,9 @@ interface Lit {
   readonly lamps: Lamps;
 }
 
-/** The same, with lamps that change. */
+/**
+ * Returns the traffic estimate after the given steps, each with its own readings and lamp states.
+ */
 const lit = (sensing: Sensing, steps: readonly Lit[]) => {
   let estimator = initialEstimatorState(junction);
   let last: ReturnType<typeof expectTraffic>['expected'] | undefined;
@@ -63,7 +65,7 @@ const lit = (sensing: Sensing, steps: readonly Lit[]) => {
   return last;
 };
 
-/** The estimate after these steps, each with its list of readings. */
+/** Returns the traffic estimate after the given readings, with constant lamp states. */
 const told = (sensing: Sensing, steps: readonly Reading[][], lamps: Lamps = { a: 'red' }) =>
   lit(
     sensing,
@@ -73,39 +75,39 @@ const times = (count: number, readings: Reading[]) => Array.from({ length: count
 const etas = (one: ReturnType<typeof told>) =>
   one?.lanes[0]?.vehicles.map(({ etaS }) => Math.round(etaS)) ?? [];
 
-describe('a camera on a stretch of lane', () => {
-  test('makes an arriving vehicle drive on until it stands', () => {
+describe('with a camera on a lane segment', () => {
+  test('an arriving vehicle is assumed to advance until it joins the queue', () => {
     expect(etas(told('lanes', [[stretch(1, 0)]]))).toEqual([11]);
     expect(etas(told('lanes', times(4, [stretch(1, 0)])))).toEqual([8]);
     expect(etas(told('lanes', [...times(2, [stretch(2, 0)]), [stretch(2, 1)]]))).toEqual([0, 9]);
   });
 
-  test('removes the first vehicle when the count falls by one', () => {
+  test('the first vehicle is removed when the count drops by one', () => {
     const steps = [...times(3, [stretch(2, 2)]), [stretch(1, 1)]];
     const [vehicle] = told('lanes', steps)?.lanes[0]?.vehicles ?? [];
     expect(etas(told('lanes', steps))).toEqual([0]);
     expect(vehicle?.waitedS).toBeGreaterThan(1);
   });
 
-  test('on several lanes has its vehicles distributed to them', () => {
+  test('vehicles on a multi-lane segment are distributed across its lanes', () => {
     const upstream = stretch(4, 0, { nearM: 100, farM: 200, lanes: ['W_0', 'W_1'] });
     const expected = told('lanes', [[stretch(0, 0), upstream]]);
     expect(expected?.lanes.map(({ vehicles }) => vehicles.length)).toEqual([2, 2]);
   });
 });
 
-describe('a first vehicle that stands at a green of its lane', () => {
+describe('a leading vehicle that stays stopped while its lane has green', () => {
   const both = stretch(3, 3, { groups: ['a', 'b'] });
 
-  test('is taken to need another green after a while', () => {
+  test('is assumed to need a different signal group after a few seconds', () => {
     const first = (seconds: number) =>
       told('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]?.vehicles[0];
     expect(first(2)?.groups).toHaveLength(1);
-    // No vehicle has left for three seconds, and this one has stood for four.
+    // No vehicle has left for three seconds, and the first vehicle has been stopped for four.
     expect(first(8)?.groups).toEqual(['b']);
   });
 
-  test('is still taken to need that green when all lamps are red again', () => {
+  test('is still assumed to need that signal group when all lamps are red again', () => {
     const idle = times(8, [both]).map((readings) => ({
       readings,
       lamps: { a: 'green', b: 'red' },
@@ -115,31 +117,31 @@ describe('a first vehicle that stands at a green of its lane', () => {
     expect(expected?.lanes[0]?.vehicles[0]?.groups).toEqual(['b']);
   });
 
-  test('is taken to wait for a gap if one of the greens is permissive', () => {
+  test('is assumed to be waiting for a gap if one of the greens is permissive', () => {
     const expected = told('lanes', times(9, [both]), { a: 'green', b: 'greenPermissive' });
     expect(expected?.lanes[0]?.vehicles[0]?.groups).toEqual(['b']);
     expect(expected?.stuck).toEqual([]);
     expect(expected?.barred).toEqual(['b']);
   });
 
-  test('is not counted on if it needs no other green', () => {
+  test('is treated as stuck if its lane has no other signal group', () => {
     const expected = told('lanes', times(10, [stretch(3, 3)]), { a: 'green', b: 'red' });
     expect(expected?.stuck).toEqual(['a']);
   });
 
-  test('is not counted on if it stands far before the stop line', () => {
+  test('is treated as stuck if it is stopped far upstream of the stop line', () => {
     const far = [stretch(0, 0, { farM: 10 }), stretch(4, 2, { nearM: 30, farM: 100 })];
     expect(told('lanes', times(10, far), { a: 'green', b: 'red' })?.stuck).toEqual(['a']);
   });
 
-  test('is not taken to stand while the queue is moving', () => {
+  test('is not treated as stuck while the queue is discharging', () => {
     const leaving = [6, 6, 6, 5, 5, 4, 4, 3, 3, 2, 2].map((count) => [stretch(count, count - 1)]);
     expect(told('lanes', leaving, { a: 'green', b: 'red' })?.stuck).toEqual([]);
   });
 });
 
-describe('a vehicle that leaves', () => {
-  test('is removed once, also when another arrives in the same step', () => {
+describe('a departing vehicle', () => {
+  test('is removed only once, even if another vehicle arrives in the same step', () => {
     const steps = [...times(4, [stretch(1, 1)]), [stretch(0, 0)], [stretch(1, 0)]];
     expect(etas(told('lanes', steps, { a: 'green' }))).toEqual([11]);
     const at = (count: number) =>
@@ -148,18 +150,18 @@ describe('a vehicle that leaves', () => {
           a: 'green',
         }),
       );
-    // Two seconds after it should have arrived, the counted vehicle must be another one.
+    // Two seconds after the expected arrival, the counted vehicle is assumed to be a new one.
     expect(at(0)).toEqual([0]);
     expect(at(2)).toEqual([11]);
   });
 
-  test('cannot leave at red: a lower count then means a change of lanes', () => {
+  test('is not assumed during red, when a lower count indicates a lane change', () => {
     const steps = [...times(12, [stretch(2, 2)]), [stretch(1, 1)], [stretch(2, 1)]];
     expect(etas(told('lanes', steps))).toEqual([0, 11]);
     expect(told('lanes', steps)?.lanes[0]?.vehicles[0]?.waitedS).toBeGreaterThan(10);
   });
 
-  test('is not assumed while a vehicle may be between two stretches', () => {
+  test('is not assumed while a vehicle may be between two segments', () => {
     const [near, far] = [{ farM: 10 }, { nearM: 22, farM: 92 }];
     const count = (n: number, k: number) => [stretch(n, 0, near), stretch(k, 0, far)];
     const steps = [count(0, 1), count(0, 1), count(0, 0), count(1, 0)];
@@ -167,7 +169,7 @@ describe('a vehicle that leaves', () => {
     expect(etas(told('lanes', steps, { a: 'green' }))).toHaveLength(1);
   });
 
-  test('may be inside the junction for a second, or for five if it may have had to yield', () => {
+  test('counts as inside the junction for one second, or for five seconds if it may have to yield', () => {
     const gone = (seconds: number, b: Lamp) =>
       told(
         'lanes',
@@ -183,8 +185,8 @@ describe('a vehicle that leaves', () => {
   });
 });
 
-describe('the turns of arriving vehicles', () => {
-  /** Vehicles arrive and leave one after the other, each at this green. */
+describe('the turning movements of arriving vehicles', () => {
+  /** Returns steps in which one vehicle arrives and departs under each of the given lamp states. */
   const leaving = (lamps: readonly Lamps[]): Lit[] =>
     lamps.flatMap((now) => [
       ...times(3, [stretch(1, 1, { groups: ['a', 'b'] })]).map((readings) => ({
@@ -204,18 +206,18 @@ describe('the turns of arriving vehicles', () => {
     { a: 'red', b: 'green' },
   ] as Lamps[] as [Lamps, Lamps];
 
-  test('are divided evenly before anything is known', () => {
+  test('are split evenly until departures have been observed', () => {
     expect(turns([]).filter((group) => group === 'a')).toHaveLength(5);
   });
 
-  test('are learned from departures at a single green', () => {
+  test('are learned from departures while only one signal group is green', () => {
     const most = leaving(Array.from({ length: 40 }, (_, k) => (k % 5 === 0 ? onlyB : onlyA)));
     const ofA = turns(most).filter((group) => group === 'a').length;
     expect(ofA).toBeGreaterThanOrEqual(7);
     expect(ofA).toBeLessThanOrEqual(9);
   });
 
-  test('do not change for a vehicle while it is there', () => {
+  test('do not change while a vehicle stays in the queue', () => {
     const first = turns([]);
     const later = lit('lanes', [queue, queue, queue])?.lanes[0]?.vehicles.map(({ groups }) =>
       groups.join(),
@@ -233,18 +235,18 @@ describe('loops', () => {
     expect(etas(told('loops', [come, ...times(5, none), gone]))).toEqual([]);
   });
 
-  test('show a vehicle that stands at the stop line, whatever was counted', () => {
+  test('detect a vehicle that is stopped at the stop line, regardless of the count', () => {
     const stands = [loop('stopLine', { occupancy: 1, gapS: 0 }), loop('advance')];
     expect(etas(told('loops', [stands]))).toEqual([0]);
   });
 
-  test('drop a vehicle that was counted and never arrived', () => {
+  test('drop a vehicle that was counted in but never reached the stop line', () => {
     const come = [loop('stopLine'), loop('advance', { passed: 1 })];
     const none = [loop('stopLine'), loop('advance')];
     expect(etas(told('loops', [come, ...times(12, none)]))).toEqual([]);
   });
 
-  test('have the group served after a minute and a half if a vehicle never arrived: it may stand where no loop is', () => {
+  test('mark a group overdue 90 s after a counted vehicle goes missing, because it may be waiting between loops', () => {
     const quiet = [loop('stopLine'), loop('advance')];
     const came = [loop('stopLine'), loop('advance', { passed: 1 })];
     expect(told('loops', times(120, quiet))?.overdue).toEqual([]);
@@ -258,24 +260,24 @@ describe('loops', () => {
     expect(lit('loops', served)?.overdue).toEqual([]);
   });
 
-  test('show by the upstream loop how far the queue reaches', () => {
+  test('detect a queue that reaches the upstream loop', () => {
     const full = [
       loop('stopLine', { occupancy: 1, gapS: 0 }),
       loop('advance', { occupancy: 1, gapS: 0 }),
     ];
-    // For three seconds, because a vehicle may stop there for one.
+    // The loop must be occupied for three seconds, because a vehicle may stop on it briefly.
     expect(etas(told('loops', times(2, full)))).toHaveLength(1);
     expect(etas(told('loops', times(3, full)))).toHaveLength(9);
   });
 
-  test('drop all counted vehicles at once when none is at the stop line', () => {
+  test('drop all counted vehicles together if none reaches the stop line', () => {
     const come = [loop('stopLine'), loop('advance', { passed: 3 })];
     const none = [loop('stopLine'), loop('advance')];
     expect(etas(told('loops', [come, ...times(9, none)]))).toHaveLength(3);
     expect(etas(told('loops', [come, ...times(10, none)]))).toEqual([]);
   });
 
-  describe('an upstream loop that serves several lanes', () => {
+  describe('an upstream loop that covers several lanes', () => {
     const lines = (first: Partial<LoopReading>, second: Partial<LoopReading>) => [
       loop('stopLine', { loop: 'l0', lanes: ['W_0'], ...first }),
       loop('stopLine', { loop: 'l1', lanes: ['W_1'], ...second }),
@@ -294,7 +296,7 @@ describe('loops', () => {
       );
     });
 
-    test('leaves a vehicle that did not come to one lane to the lane where one stands', () => {
+    test('reassigns vehicles that did not arrive on one lane to the lane that has a queue', () => {
       const stands = { occupancy: 1, gapS: 0 };
       const come = [...lines({}, stands), upstream(4)];
       const later = times(12, [...lines({}, stands), upstream(0)]);

@@ -1,4 +1,4 @@
-/** Shows how loops count vehicles that change lanes between the upstream loop and the stop line. */
+/** Tests how loops count vehicles that change lanes between the upstream loop and the stop line. */
 import { describe, expect, test } from 'vitest';
 import {
   estimateTraffic,
@@ -13,11 +13,14 @@ const lane = (id: string, approach: string) => ({ id, speedMps: 13.9, approach }
 const sideBySide: Intersection = { ...junction, lanes: [lane('W_0', 'W'), lane('W_1', 'W')] };
 const apart: Intersection = { ...junction, lanes: [lane('W_0', 'W'), lane('W_1', 'X')] };
 
-/** How many vehicles passed each loop in a step: upstream and at the stop line, of both lanes. */
+/**
+ * Vehicle counts for one step and both lanes, at the upstream loops (`came`) and the stop line
+ * (`left`).
+ */
 interface Counted {
   readonly came?: readonly [number, number];
   readonly left?: readonly [number, number];
-  /** On which lanes a vehicle stands at the stop line. */
+  /** For each lane, true if a vehicle is stopped at the stop line. */
   readonly stand?: readonly [boolean, boolean];
 }
 
@@ -47,7 +50,7 @@ const readings = ({ came = [0, 0], left = [0, 0], stand = [false, false] }: Coun
     ];
   });
 
-/** The number of vehicles on each lane after these steps of a second. */
+/** Returns the number of vehicles on each lane after the given one-second steps. */
 const vehiclesAfter = (intersection: Intersection, steps: readonly Counted[], lamp: Lamp) => {
   let estimator = initialEstimatorState(intersection);
   let lanes: { lane: string; vehicles: unknown[] }[] = [];
@@ -62,20 +65,22 @@ const vehiclesAfter = (intersection: Intersection, steps: readonly Counted[], la
   return ['W_0', 'W_1'].map((id) => lanes.find(({ lane }) => lane === id)?.vehicles.length ?? 0);
 };
 
-/** Every vehicle passes the first upstream loop, and every other one leaves by the second lane. */
+/**
+ * All vehicles pass the upstream loop of the first lane, and half of them leave by the second lane.
+ */
 const changing = Array.from(
   { length: 300 },
   (_, k): Counted => ({ came: [1, 0], left: k % 2 === 0 ? [1, 0] : [0, 1] }),
 );
 const quiet = Array.from({ length: 12 }, (): Counted => ({}));
 
-describe('vehicles that pass the upstream loop of one lane and leave by two', () => {
-  test('are expected on both when these lie side by side', () => {
+describe('vehicles that enter on one lane and leave on two', () => {
+  test('are expected on both lanes if the lanes belong to the same approach', () => {
     const steps = [...changing, ...quiet, { came: [10, 0] } as const];
     expect(vehiclesAfter(sideBySide, steps, 'green')).toEqual([5, 5]);
   });
 
-  test('are expected on the first when nothing tells that they may change', () => {
+  test('are expected only on the first lane if the lanes belong to different approaches', () => {
     const steps = [...changing, ...quiet, { came: [10, 0] } as const];
     expect(vehiclesAfter(apart, steps, 'green')).toEqual([10, 0]);
   });
@@ -85,19 +90,19 @@ describe('a vehicle that was expected on another lane', () => {
   const come = { came: [3, 0] } as const;
   const leave = { left: [0, 1] } as const;
 
-  test('is taken from there when it leaves', () => {
+  test('is removed from that lane when it leaves', () => {
     expect(vehiclesAfter(sideBySide, [come, leave], 'green')).toEqual([2, 0]);
     expect(vehiclesAfter(apart, [come, leave], 'green')).toEqual([3, 0]);
   });
 
-  test('is moved to where one stands when it does not come to its stop line', () => {
+  test('is moved to the lane with a queue if it does not reach its own stop line', () => {
     const wait = Array.from({ length: 12 }, (): Counted => ({ stand: [false, true] }));
     expect(vehiclesAfter(sideBySide, [come, ...wait], 'red')).toEqual([0, 4]);
     expect(vehiclesAfter(apart, [come, ...wait], 'red')).toEqual([0, 1]);
   });
 });
 
-test('a lane has no more vehicles than have room between its loops, whatever was counted', () => {
+test('a lane never holds more vehicles than fit between its loops, regardless of the count', () => {
   const steps = Array.from({ length: 60 }, (): Counted => ({ came: [1, 0], stand: [true, true] }));
   expect(vehiclesAfter(sideBySide, steps, 'red')[0]).toBe(10);
 });

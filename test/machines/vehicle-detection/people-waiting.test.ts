@@ -1,4 +1,6 @@
-/** Shows how people who are sensed at a crossing call, and what happens where nobody can be sensed. */
+/**
+ * Tests how detected pedestrians call a crossing, and how crossings without a sensor are served.
+ */
 import { describe, expect, test } from 'vitest';
 import { actuate } from '../../../machines/signal-control/actuation.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
@@ -9,7 +11,7 @@ import type { Group, Intersection, Stage } from '../../../protocol/district/dist
 import { Play } from '../play.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
-/** The crossroads, whose group `b` is a crossing. */
+/** Returns the test intersection with signal group `b` as a pedestrian crossing. */
 const withCrossing = (more: Partial<Group> = {}): Intersection => ({
   ...junction,
   groups: junction.groups.map((group) =>
@@ -30,7 +32,9 @@ class Kerb {
     this.#play.hear({ type: 'lamps.shown', lamps: { a: 'red', b } });
   }
 
-  /** So many people stand at the crossing for so many seconds; undefined: it has no sensor. */
+  /**
+   * Reports `waiting` pedestrians for `seconds`. Undefined means that the crossing has no sensor.
+   */
   stand(waiting: number | undefined, seconds: number): void {
     const people: PeopleReading[] = waiting === undefined ? [] : [{ group: 'b', waiting }];
     for (let second = 0; second < seconds; second += 1) {
@@ -58,8 +62,8 @@ class Kerb {
   }
 }
 
-describe('people at a crossing where they are sensed', () => {
-  test('count like a vehicle that has waited as long as the first of them', () => {
+describe('pedestrians detected at a crossing', () => {
+  test('count as one vehicle with the waiting time of the first pedestrian', () => {
     const kerb = new Kerb();
     kerb.stand(1, 20);
     kerb.stand(3, 10);
@@ -69,7 +73,7 @@ describe('people at a crossing where they are sensed', () => {
     expect(kerb.expected.lanes).toEqual([]);
   });
 
-  test('call no more while they have green, whoever still stands there', () => {
+  test('place no demand while the crossing is green', () => {
     const kerb = new Kerb();
     kerb.stand(2, 30);
     kerb.show('green');
@@ -77,7 +81,7 @@ describe('people at a crossing where they are sensed', () => {
     expect(kerb.expected).toMatchObject({ lanes: [], stuck: [] });
   });
 
-  test('are served at any cost after a minute and a half, and nobody is while nobody waits', () => {
+  test('make the crossing overdue after waiting 90 s, whereas an empty crossing is never overdue', () => {
     const kerb = new Kerb();
     kerb.stand(0, 200);
     expect(kerb.expected.overdue).toEqual([]);
@@ -87,7 +91,7 @@ describe('people at a crossing where they are sensed', () => {
     expect(kerb.expected.overdue).toEqual(['b']);
   });
 
-  test('press the button of a crossing on call, once for each red', () => {
+  test('call an on-call crossing once per red', () => {
     const kerb = new Kerb({ onCall: true });
     const call = { type: 'lamps.input', input: 'call', group: 'b', active: true };
     kerb.stand(0, 5);
@@ -105,7 +109,7 @@ describe('people at a crossing where they are sensed', () => {
   });
 });
 
-test('actuated control serves who has waited too long next, however many vehicles still come', () => {
+test('actuated control serves an overdue signal group next, even while vehicles keep arriving', () => {
   const [stage, other] = junction.stages as [Stage, Stage];
   const expected = traffic([0, 2, 4], [0]);
   const view = { intersection: junction, stage, walks: [], expected };
@@ -114,7 +118,7 @@ test('actuated control serves who has waited too long next, however many vehicle
 });
 
 describe('a crossing', () => {
-  test('without a sensor is served after a minute and a half, since somebody may wait there', () => {
+  test('without a sensor is overdue after 90 s, because pedestrians may be waiting', () => {
     const kerb = new Kerb();
     kerb.stand(undefined, 90);
     expect(kerb.expected.overdue).toEqual([]);
@@ -122,7 +126,7 @@ describe('a crossing', () => {
     expect(kerb.expected.overdue).toEqual(['b']);
   });
 
-  test('whose button is stuck is on recall', () => {
+  test('with a stuck push button is put on recall', () => {
     const kerb = new Kerb();
     kerb.show('green');
     kerb.stand(1, 299);

@@ -1,5 +1,5 @@
 /**
- * Shows which departures a node forecasts for its neighbours, and which vehicles it expects from
+ * Tests which departures a node forecasts for its neighbours, and which arrivals it derives from
  * their forecasts.
  */
 import { describe, expect, test } from 'vitest';
@@ -17,9 +17,7 @@ import type { Read } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
-/**
- * A street of 400 m to `y` and one from there, at 36 km/h: an unhindered vehicle drives at 9.5 m/s.
- */
+/** Links of 400 m with a speed limit of 36 km/h, which gives a free-flow speed of 9.5 m/s. */
 const links: readonly Link[] = [
   { from: 'x', to: 'y', lengthM: 400, speedMps: 10, fromGroups: ['a'] },
   { from: 'y', to: 'x', lengthM: 400, speedMps: 10, toGroups: ['a', 'b'] },
@@ -49,23 +47,23 @@ describe('the forecast for a neighbour', () => {
   const told = (expected: TrafficEstimate, a: 'green' | 'amber' | 'red') =>
     forecastDepartures(street, { expected, lamps: { a, b: 'red' } });
 
-  test('lists the vehicles at green one after another, with the time of departure', () => {
+  test('lists the vehicles that have green in order, with their departure times', () => {
     expect(told(traffic([0, 0, 5], []), 'green')).toEqual([{ to: 'y', departS: [0, 2, 5] }]);
   });
 
-  test('is empty at amber, at red, and for the green of a group that leads elsewhere', () => {
+  test('is empty during amber and red, and omits signal groups that lead elsewhere', () => {
     expect(told(traffic([0, 0, 5], []), 'amber')).toEqual([]);
     expect(told(traffic([0, 0, 5], []), 'red')).toEqual([]);
     expect(told(traffic([], [0, 0]), 'green')).toEqual([]);
   });
 
-  test('reaches no further than the green is sure to last', () => {
+  test('covers only the period for which the green is certain to last', () => {
     expect(told(traffic([0, 9.9, 10.1], []), 'green')).toEqual([{ to: 'y', departS: [0, 9.9] }]);
     const queue = Array.from({ length: 20 }, () => 0);
     expect(told(traffic(queue, []), 'green')[0]?.departS).toEqual([0, 2, 4, 6, 8, 10]);
   });
 
-  test('lists no vehicle behind one that waits for another green', () => {
+  test('omits vehicles behind a vehicle that waits for a different signal group', () => {
     const lanes = [
       {
         lane: 'A_0',
@@ -86,13 +84,13 @@ const hear = (platoons: readonly Platoon[], said: Forecast, at: number) =>
   applyForecast(platoons, street, { forecast: said, at });
 
 describe("a neighbour's forecast", () => {
-  test('is replaced by its next one, except for vehicles that have already left', () => {
+  test('is replaced by the next forecast, except for vehicles that have already departed', () => {
     const first = hear([], forecast(0, 2, 4), 1000);
     expect(first[0]?.departMs).toEqual([1000, 3000, 5000]);
     expect(hear(first, forecast(3), 4000)[0]?.departMs).toEqual([1000, 3000, 7000]);
   });
 
-  test('is withdrawn by an empty one', () => {
+  test('is withdrawn by an empty forecast', () => {
     const first = hear([], forecast(0, 2, 4), 1000);
     expect(hear(first, { ...forecast(), streets: [] }, 2000)[0]?.departMs).toEqual([1000]);
   });
@@ -102,7 +100,7 @@ describe("a neighbour's forecast", () => {
     expect(hear([], other, 1000)).toEqual([]);
   });
 
-  test('is ignored if no street leads here from its sender, however many senders there are', () => {
+  test('is ignored if there is no link from its sender, regardless of the number of senders', () => {
     const liars = Array.from({ length: 1000 }, (_, k) => ({
       ...forecast(1),
       intersection: `liar ${k}`,
@@ -111,7 +109,7 @@ describe("a neighbour's forecast", () => {
     expect(heeded).toEqual([]);
   });
 
-  test('is kept apart from those of other neighbours, and for a limited time', () => {
+  test('is stored separately for each neighbour, and expires', () => {
     const two = hear(hear([], forecast(0), 0), { ...forecast(1), intersection: 'w' }, 0);
     expect(two.map(({ from }) => from)).toEqual(['y', 'w']);
     const later = advancePlatoons(two, { at: 200_000, stepS: 1 });
@@ -119,10 +117,10 @@ describe("a neighbour's forecast", () => {
   });
 });
 
-describe('a vehicle on its way', () => {
+describe('a vehicle announced by a neighbour', () => {
   /**
-   * One vehicle leaves every ten seconds for ten minutes, and as many arrive for each group in a
-   * second.
+   * Simulates ten minutes with one announced departure every ten seconds. `flows` gives the
+   * measured arrivals per second for each signal group.
    */
   const known = (flows: TrafficEstimate['flows']) => {
     let platoons: readonly Platoon[] = [];
@@ -148,8 +146,8 @@ describe('a vehicle on its way', () => {
   const vehicles = (lanes: TrafficEstimate['lanes']) => lanes.flatMap((one) => one.vehicles);
   const all = known([{ group: 'a', perS: 0.1 }]);
 
-  test('is expected shortly before sensors see it, and until they do', () => {
-    // 42.1 s from stop line to stop line, of which sensors see the last 5.3 s.
+  test('is expected from shortly before it enters sensor range until it does', () => {
+    // The trip between stop lines takes 42.1 s, of which the last 5.3 s are within sensor range.
     const etas = (later: number) =>
       vehicles(all.at(later, forecast(5))).map(({ etaS }) => Math.round(etaS));
     expect(etas(30)).not.toContain(17);
@@ -162,23 +160,23 @@ describe('a vehicle on its way', () => {
     }
   });
 
-  test('is expected for the group that recent arrivals needed', () => {
+  test('is assigned to the signal group that recent arrivals used', () => {
     expect(new Set(vehicles(all.at(0)).flatMap(({ groups }) => groups))).toEqual(new Set(['a']));
   });
 
-  test('is not expected on a street from which no vehicle is known to arrive', () => {
+  test('is not expected on a street with no measured arrivals', () => {
     expect(known([{ group: 'a', perS: 0 }]).at(0)).toEqual([]);
     expect(known([{ group: 'c', perS: 1 }]).at(0)).toEqual([]);
   });
 
-  test('is expected only in the share of announced vehicles that arrived of late', () => {
+  test('is weighted by the fraction of announced vehicles that recently arrived', () => {
     const many = forecast(...Array.from({ length: 40 }, (_, k) => k / 10));
     const part = (perS: number) => vehicles(known([{ group: 'a', perS }]).at(32, many)).length;
     expect(part(0.1)).toBeGreaterThanOrEqual(40);
     expect(part(0.05) / part(0.1)).toBeCloseTo(0.5, 1);
   });
 
-  test('is not expected before two minutes of experience', () => {
+  test('is not expected until two minutes of history are available', () => {
     const fresh = hear([], forecast(0, 1, 2), 0);
     const expected = { flows: [{ group: 'a', perS: 1 }] };
     expect(expectedFromNeighbours(fresh, street, { expected, read: loops, at: 30_000 })).toEqual(
@@ -195,13 +193,13 @@ describe('the planner', () => {
   const advised = (expected: TrafficEstimate) =>
     stage && planNextStage({ intersection: here, stage, expected, walks: [] })?.green;
 
-  test('gives green to a vehicle on its way in time, as long as none is in sight', () => {
+  test('gives green to an announced vehicle in time if no vehicle is within sensor range', () => {
     expect(advised({ ...traffic([], []), coming: coming(4) })).toContain('b');
     expect(advised({ ...traffic([], []), coming: coming(12) })).toBeUndefined();
     expect(advised(traffic([], []))).toBeUndefined();
   });
 
-  test('ignores it as soon as a vehicle is in sight that could lose by it', () => {
+  test('ignores an announced vehicle if serving it could delay a detected vehicle', () => {
     for (const seen of [traffic([4], []), traffic([0, 0], []), traffic([], [9])]) {
       expect(advised({ ...seen, coming: coming(4) })).toEqual(advised(seen));
     }

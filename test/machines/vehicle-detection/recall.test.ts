@@ -1,6 +1,6 @@
 /**
- * Shows what recall in the district file does to the greens, with sensors, traffic estimate and
- * stage controller together.
+ * Tests how `recall` in the district file affects the greens, with the sensors, the traffic
+ * estimate and the stage controller running together.
  */
 import { describe, expect, test } from 'vitest';
 import { actuate } from '../../../machines/signal-control/actuation.ts';
@@ -14,14 +14,14 @@ import { SensedIntersection, unsafeOf } from '../signal-control/sensed-intersect
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 import { greensOf } from '../signal-control/two-stage-intersection.ts';
 
-/** The crossroads with these additional keys in its groups. */
+/** Returns the test intersection with the given overrides for its signal groups. */
 const recalling = (of: Readonly<Record<string, Partial<Group>>>): Intersection => ({
   ...junction,
   groups: junction.groups.map((group) => ({ ...group, ...of[group.id] })),
 });
 
 /**
- * A vehicle that stands before the lamps of `group`, or drives towards them while they are green.
+ * Creates a vehicle that is stopped at the stop line of `group`, or approaching it during green.
  */
 const vehicleAt = (group: string, lamps: Lamps): VehicleReading => ({
   kind: 'vehicle',
@@ -32,10 +32,12 @@ const vehicleAt = (group: string, lamps: Lamps): VehicleReading => ({
   ...(lamps[group] === 'green' ? { distanceM: 20, speedMps: 10 } : { distanceM: 1, speedMps: 0 }),
 });
 
-/** The groups for which a vehicle is there, by the second and the lamps. */
+/** Returns the signal groups that have a vehicle, given the current second and lamp states. */
 type Coming = (second: number, lamps: Lamps) => readonly string[];
 
-/** Shows lamps to the sensors, whose readings run the lamps. */
+/**
+ * Runs a closed loop: sensor readings depend on the lamps, and the lamps depend on the readings.
+ */
 const driven = (
   seconds: number,
   {
@@ -61,13 +63,13 @@ const driven = (
   });
 };
 
-/** How long each green lasted until the next began, in seconds; the last one has not ended. */
+/** Returns the time between consecutive green starts, in seconds. The last green is omitted. */
 const lengthsOf = ({ play }: SensedIntersection): number[] => {
   const starts = [...new Set(greensOf(play).map(({ fromMs }) => fromMs))];
   return starts.slice(1).map((fromMs, k) => (fromMs - (starts[k] ?? 0)) / 1000);
 };
 
-/** One vehicle at `group` until it has green. */
+/** Keeps one vehicle waiting at `group` whenever that signal group is not green. */
 const once =
   (group: string, fromS = 0): Coming =>
   (second, lamps) =>
@@ -76,26 +78,26 @@ const once =
 const onRecall = (recall: Group['recall']): Partial<Group> => (recall ? { recall } : {});
 
 describe('without recall', () => {
-  test('the lamps rest in the stage that last had traffic', () => {
+  test('the controller rests in the stage that last had traffic', () => {
     const kerb = driven(60, { coming: (s, lamps) => (s < 20 ? once('b')(s, lamps) : []) });
     expect(kerb.stages).toEqual(['A', 'B']);
   });
 });
 
-describe('a group on minimum recall', () => {
+describe('a signal group on minimum recall', () => {
   const minimum = onRecall('minimum');
 
-  test('gets its green back without any vehicle, and the lamps rest there', () => {
+  test('regains green without any vehicle, and the controller rests there', () => {
     const coming: Coming = (s, lamps) => (s < 20 ? once('b')(s, lamps) : []);
     const kerb = driven(60, { recall: { a: minimum }, coming });
     expect(kerb.stages).toEqual(['A', 'B', 'A']);
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('is served once in each cycle, with its minimum green when no vehicle comes', () => {
+  test('is served once per cycle, for its minimum green if no vehicle arrives', () => {
     const kerb = driven(90, { recall: { a: minimum, b: minimum } });
     expect(kerb.stages.length).toBeGreaterThan(8);
-    // Five seconds of green, three of amber, and one step of the sensors.
+    // Five seconds of green, three seconds of amber and one sensor step.
     for (const seconds of lengthsOf(kerb)) {
       expect(seconds).toBeGreaterThanOrEqual(8);
       expect(seconds).toBeLessThan(10);
@@ -103,13 +105,13 @@ describe('a group on minimum recall', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('keeps its green for arriving vehicles like any other group', () => {
+  test('extends its green for arriving vehicles like any other signal group', () => {
     const coming: Coming = () => ['a'];
     const [first = 0] = lengthsOf(driven(90, { recall: { a: minimum, b: minimum }, coming }));
     expect(first).toBeGreaterThan(45);
   });
 
-  test('is soon served by the adaptive planner too, whatever other traffic there is', () => {
+  test('is also served by the adaptive planner, regardless of other traffic', () => {
     const coming: Coming = () => ['a'];
     const kerb = driven(300, { control: 'adaptive', recall: { b: minimum }, coming });
     expect(kerb.modes).toContain('adaptive');
@@ -118,9 +120,9 @@ describe('a group on minimum recall', () => {
     expect(unsafeOf(kerb)).toEqual([]);
   });
 
-  test('may be for pedestrians, who then walk in each cycle without a call', () => {
+  test('can be a pedestrian crossing, which is then served in every cycle without a call', () => {
     const walk = { kind: 'pedestrian' as const };
-    // The vehicle is always there, with gaps in which its green may end.
+    // Vehicles keep arriving for `a`, with gaps in which its green can end.
     const coming: Coming = (second) => (second % 20 < 10 ? ['a'] : []);
     const walks = (recall: Partial<Group>) => {
       const { stages } = driven(80, { recall: { b: { ...walk, ...recall } }, coming });
@@ -130,27 +132,27 @@ describe('a group on minimum recall', () => {
     expect(walks({})).toBe(0);
   });
 
-  test('changes nothing under fixed-time control', () => {
+  test('has no effect under fixed-time control', () => {
     const timesOf = (recall: Partial<Group>) =>
       lengthsOf(driven(120, { control: 'fixed', recall: { a: recall } }));
     expect(timesOf(minimum)).toEqual(timesOf({}));
   });
 });
 
-describe('a group on maximum recall', () => {
+describe('a signal group on maximum recall', () => {
   const recall = { a: onRecall('maximum') };
 
-  test('keeps its green to the maximum while others call, with or without traffic', () => {
+  test('holds its green to the maximum while other groups call, even without traffic', () => {
     const kerb = driven(80, { recall, coming: once('b') });
     const [first = 0] = lengthsOf(kerb);
-    // Fifty seconds of green and three of amber.
+    // Fifty seconds of green and three seconds of amber.
     expect(first).toBeCloseTo(53, -1);
     expect(unsafeOf(kerb)).toEqual([]);
     const [gapped = 0] = lengthsOf(driven(80, { coming: once('b') }));
     expect(gapped).toBeLessThan(10);
   });
 
-  test('is also called at every red', () => {
+  test('is also called during every red', () => {
     expect(driven(80, { recall, coming: once('b') }).stages.slice(0, 3)).toEqual(['A', 'B', 'A']);
   });
 
@@ -158,7 +160,7 @@ describe('a group on maximum recall', () => {
     expect(driven(120, { recall }).stages).toEqual(['A']);
   });
 
-  test('keeps its green under adaptive control no longer than another group, and no gap ends it sooner', () => {
+  test('ends its green exactly at the maximum under actuated control, and never gaps out', () => {
     const [stage, other] = junction.stages as [Stage, Stage];
     const view = { intersection: recalling(recall), stage, expected: traffic([], [0]), walks: [] };
     expect(actuate(view, 49_900)).toBe(null);

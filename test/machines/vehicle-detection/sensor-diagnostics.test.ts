@@ -1,6 +1,6 @@
 /**
- * Shows that sensors which are silent, stuck or implausible are reported, left out, and replaced by
- * recall.
+ * Tests that inactive, stuck and erratic sensors are reported and ignored, and that their signal
+ * groups are put on recall.
  */
 import { describe, expect, test } from 'vitest';
 import { actuate } from '../../../machines/signal-control/actuation.ts';
@@ -20,7 +20,7 @@ const MINUTE = 60;
 
 type Expected = FactAs<'arrivals.expected'>;
 
-/** Sensors of one kind at an intersection whose lamps are red unless given. */
+/** Test harness for an intersection with one kind of sensor. All lamps are red by default. */
 class Street {
   readonly #play = new Play(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
   readonly #sensing: Sensing;
@@ -30,7 +30,7 @@ class Street {
     this.#play.hear({ type: 'lamps.shown', lamps });
   }
 
-  /** Repeats these readings for so many seconds. */
+  /** Sends readings at every step for the given number of seconds. */
   say(seconds: number, readings: (second: number) => Reading[], stepS = 1): void {
     for (let second = 0; second < seconds; second += stepS) {
       this.#play.pass(stepS * 1000);
@@ -89,7 +89,7 @@ const car = (lane: string, group: string, speedMps = 10): Reading => ({
   distanceM: 60,
   speedMps,
 });
-/** One vehicle in so many seconds. */
+/** Returns a reading source that reports one vehicle every `seconds` seconds. */
 const every =
   (seconds: number, reading: Reading, none: Reading[] = []) =>
   (second: number) =>
@@ -99,10 +99,10 @@ const recall = (waitedS: unknown) => [
   { lane: 'recall a', vehicles: [{ groups: ['a'], etaS: 0, waitedS }] },
 ];
 
-describe('a silent sensor', () => {
-  test('has failed after five times its longest pause, and its groups are then called at every red', () => {
+describe('an inactive sensor', () => {
+  test('fails after five times its longest gap, and its signal groups are put on recall', () => {
     const street = new Street('loops');
-    // Pauses last 79 s, so 395 s are too long.
+    // The gaps last 79 s, so the sensor fails after 395 s without activity.
     street.say(30 * MINUTE, every(80, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.say(350, () => silentLoop);
     expect(street.told).toEqual([]);
@@ -112,7 +112,7 @@ describe('a silent sensor', () => {
     expect(street.lanes).toEqual(recall(expect.any(Number)));
   });
 
-  test('has at least five minutes before it counts as failed', () => {
+  test('does not fail in less than five minutes', () => {
     const street = new Street('loops');
     street.say(10 * MINUTE, every(2, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.say(295, () => silentLoop);
@@ -121,7 +121,7 @@ describe('a silent sensor', () => {
     expect(street.told).toEqual([['noActivity', 'w', ['a']]]);
   });
 
-  test('is trusted again with its first reading', () => {
+  test('is restored by its next detection', () => {
     const street = new Street('loops');
     street.say(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.say(10 * MINUTE, () => silentLoop);
@@ -130,7 +130,7 @@ describe('a silent sensor', () => {
     expect(street.lanes.map(({ lane }) => lane)).toEqual(['W_0']);
   });
 
-  test('has not failed if hardly any vehicle ever came there', () => {
+  test('does not fail if it has rarely detected a vehicle', () => {
     const street = new Street('loops');
     street.say(60 * MINUTE, () => silentLoop, 10);
     street.say(1, () => [loop({ passed: 1, occupancy: 0.2 })]);
@@ -138,7 +138,7 @@ describe('a silent sensor', () => {
     expect(street.told).toEqual([]);
   });
 
-  test('is found by its lane where vehicles are sensed one by one, and the other lanes stay trusted', () => {
+  test('is identified by its lane under per-vehicle sensing, and other lanes are unaffected', () => {
     const street = new Street('vehicles');
     const other = car('S_0', 'b');
     street.say(10 * MINUTE, every(5, car('W_0', 'a'), [other]));
@@ -148,7 +148,7 @@ describe('a silent sensor', () => {
     expect(street.lanes.map(({ lane }) => lane)).toEqual(['S_0', 'recall a']);
   });
 
-  test('places no call while its group is green', () => {
+  test('places no call while its signal group is green', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
     street.say(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.say(10 * MINUTE, () => silentLoop);
@@ -157,10 +157,10 @@ describe('a silent sensor', () => {
   });
 });
 
-describe('a sensor that is always covered', () => {
+describe('a continuously occupied sensor', () => {
   const covered = () => [loop({ occupancy: 1, gapS: 0 })];
 
-  test('has failed after five minutes, one of them at green', () => {
+  test('fails after five minutes that include at least one minute of green', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
     street.say(299, covered);
     expect(street.told).toEqual([]);
@@ -168,13 +168,13 @@ describe('a sensor that is always covered', () => {
     expect(street.told).toEqual([['maxPresence', 'w', ['a']]]);
   });
 
-  test('has not failed while its red is that long', () => {
+  test('does not fail while its signal group stays red', () => {
     const street = new Street('loops');
     street.say(30 * MINUTE, covered, 5);
     expect(street.told).toEqual([]);
   });
 
-  test('is trusted again after it was free for ten seconds', () => {
+  test('is restored after it has been unoccupied for ten seconds', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
     street.say(301, covered);
     street.say(9, () => silentLoop);
@@ -189,10 +189,10 @@ describe('a sensor that is always covered', () => {
 describe('a sensor with implausible readings', () => {
   test.each<[string, Sensing, Reading]>([
     ['more vehicles than can pass in a second', 'loops', loop({ passed: 9 })],
-    ['more who stand than are there', 'lanes', stretch({ vehicles: 2, queue: 5 })],
-    ['more vehicles than there is room for', 'lanes', stretch({ vehicles: 99 })],
-    ['a vehicle that flies', 'vehicles', car('W_0', 'a', 200)],
-  ])('has failed after three of them within a short time: %s', (_, sensing, reading) => {
+    ['more queued vehicles than vehicles in total', 'lanes', stretch({ vehicles: 2, queue: 5 })],
+    ['more vehicles than fit on the lane', 'lanes', stretch({ vehicles: 99 })],
+    ['an impossible speed', 'vehicles', car('W_0', 'a', 200)],
+  ])('fails after three such readings in a short time: %s', (_, sensing, reading) => {
     const street = new Street(sensing);
     street.say(2, () => [reading]);
     expect(street.told).toEqual([]);
@@ -201,7 +201,7 @@ describe('a sensor with implausible readings', () => {
     expect(street.lanes).toEqual(recall(4));
   });
 
-  test('is trusted again after some minutes of plausible readings', () => {
+  test('is restored after several minutes of plausible readings', () => {
     const street = new Street('loops');
     street.say(5, () => [loop({ passed: 9 })]);
     street.say(3 * MINUTE, () => silentLoop);
@@ -210,14 +210,14 @@ describe('a sensor with implausible readings', () => {
     expect(street.told.at(-1)).toEqual(['restored', 'w']);
   });
 
-  test('is trusted if they are rare', () => {
+  test('does not fail if such readings are rare', () => {
     const street = new Street('loops');
     street.say(30 * MINUTE, every(2 * MINUTE, loop({ passed: 9 }), silentLoop));
     expect(street.told).toEqual([]);
   });
 });
 
-test('without its advance loop a lane is still run by the loop at the stop line', () => {
+test('a lane whose advance loop has failed still uses its stop line loop', () => {
   const street = new Street('loops');
   const advance = loop({ loop: 'far', place: 'advance', distanceM: 70, passed: 9 });
   street.say(5, () => [loop({ occupancy: 1, gapS: 0 }), advance]);
@@ -225,7 +225,7 @@ test('without its advance loop a lane is still run by the loop at the stop line'
   expect(street.lanes.map(({ lane, vehicles }) => [lane, vehicles.length])).toEqual([['W_0', 1]]);
 });
 
-test('a stretch that leads to two lanes is still used for the lane whose own sensor works', () => {
+test('a segment that feeds two lanes is still used for the lane whose own sensor works', () => {
   const street = new Street('lanes');
   const both = stretch({ nearM: 139, farM: 200, lanes: ['W_0', 'W_1'], vehicles: 4 });
   const sound = stretch({ lanes: ['W_1'], groups: ['b'] });
@@ -234,7 +234,7 @@ test('a stretch that leads to two lanes is still used for the lane whose own sen
   expect(street.lanes.map(({ lane }) => lane)).toEqual(['W_1', 'recall a']);
 });
 
-test('a failed sensor still counts as failed after all sensors were silent', () => {
+test('a failed sensor remains failed after an outage of all sensors', () => {
   const street = new Street('loops');
   street.say(5, () => [loop({ passed: 9 })]);
   street.silence(MINUTE);
@@ -243,10 +243,10 @@ test('a failed sensor still counts as failed after all sensors were silent', () 
   expect(street.lanes).toEqual(recall(expect.any(Number)));
 });
 
-test('a group on recall gets its green, under adaptive and under actuated control', () => {
+test('a signal group on recall gets green under both adaptive and actuated control', () => {
   const [stage] = junction.stages;
   const [, other] = junction.stages;
-  if (!stage || !other) throw new Error('the junction has two stages');
+  if (!stage || !other) throw new Error('expected a junction with two stages');
   const expected = {
     sensing: 'loops' as const,
     stepS: 1,

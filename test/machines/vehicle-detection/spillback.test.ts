@@ -1,4 +1,4 @@
-/** Shows when a street is reported as full, and which greens are then not counted on. */
+/** Tests when a street is reported as full, and which signal groups are then treated as blocked. */
 import { describe, expect, test } from 'vitest';
 import {
   applyFullStreets,
@@ -16,7 +16,8 @@ const group = (id: string, from: readonly string[]): Group => ({
   movements: from.map((lane) => ({ from: lane, to: 'out', link: 0 })),
 });
 /**
- * Two lanes of 95 m from `y`, on which two groups wait; `a` leads to `y`, `b` to `y` and to `z`.
+ * An intersection with two 95 m lanes from `y`. Signal group `a` leads to `y`, and `b` leads to `y`
+ * and `z`.
  */
 const here: Intersection = {
   ...junction,
@@ -36,10 +37,10 @@ const lane = (name: string, count: number, waitedS: number): TrafficEstimate['la
 
 describe('a street', () => {
   test.each([
-    ['full when those who stand take nine tenths of all its lanes', 9, 9, 1, ['y']],
-    ['not full with less', 9, 8, 1, []],
-    ['not full of those who drive', 10, 10, 0, []],
-    ['not full by one lane alone', 10, 0, 1, []],
+    ['full when stopped vehicles occupy nine tenths of all its lanes', 9, 9, 1, ['y']],
+    ['not full at a lower occupancy', 9, 8, 1, []],
+    ['not full if its vehicles are moving', 10, 10, 0, []],
+    ['not full if only one lane is full', 10, 0, 1, []],
   ] as const)('is %s', (_, first, second, waitedS, full) => {
     const lanes = [lane('W_0', first, waitedS), lane('W_1', second, waitedS)];
     expect(findFullStreets(street, { lanes })).toEqual(full);
@@ -52,23 +53,23 @@ describe('a street', () => {
   });
 });
 
-describe('a group', () => {
+describe('a signal group', () => {
   const told = (from: string, at = 0) => applyFullStreets([], street, { from, full: ['x'], at });
 
-  test('is not counted on while all streets that it leads to are full', () => {
+  test('is blocked while all streets that it leads to are full', () => {
     expect(blockedGroups(told('y'), street, 1000)).toEqual(['a']);
     const both = applyFullStreets(told('y'), street, { from: 'z', full: ['x'], at: 0 });
     expect(blockedGroups(both, street, 1000)).toEqual(['a', 'b']);
   });
 
-  test('is counted on again when the report is withdrawn, or not repeated for five seconds', () => {
+  test('is unblocked when the report is withdrawn or not repeated for five seconds', () => {
     const over = applyFullStreets(told('y'), street, { from: 'y', full: [], at: 2000 });
     expect(blockedGroups(over, street, 2000)).toEqual([]);
     expect(blockedGroups(told('y'), street, 4999)).toEqual(['a']);
     expect(blockedGroups(told('y'), street, 5000)).toEqual([]);
   });
 
-  test('is counted on whatever a node reports to which no street leads', () => {
+  test('is not blocked by reports from unlinked intersections or about other streets', () => {
     expect(told('liar')).toEqual([]);
     expect(applyFullStreets([], street, { from: 'y', full: ['elsewhere'], at: 0 })).toEqual([]);
   });
@@ -94,7 +95,7 @@ describe('a short street between two junctions of one intersection', () => {
   const blocked = (count: number, waitedS: number, lamps = {}) =>
     groupsIntoFullInside(wide, { lanes: [lane('middle_0', count, waitedS)] }, { ...red, ...lamps });
 
-  test('is not entered by those who can go nowhere else, while it is full and has red', () => {
+  test('blocks the signal groups that lead only into it while it is full and its exit is red', () => {
     expect(blocked(4, 9)).toEqual(['a']);
     expect(blocked(3, 9)).toEqual([]);
     expect(blocked(4, 0)).toEqual([]);
