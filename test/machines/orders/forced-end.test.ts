@@ -32,22 +32,22 @@ const taken = (...orders: Order[]) => {
   play.hear({ type: 'replica.restored', index: 1, term: 1, state });
   const said = play.hear({ type: 'clock.told', minute: 720, wallMs: NOON_MS });
   return {
-    standing: only(said, 'orders.changed').flatMap((event) => event.orders),
+    active: only(said, 'orders.changed').flatMap((event) => event.orders),
     removed: only(said, 'replica.request').map(({ command }) => command),
   };
 };
 
 test('a sensor can be forced for up to a day, with a tolerance for clock skew', () => {
-  expect(taken(order('sensor', 24.1)).standing).toHaveLength(1);
-  const { standing, removed } = taken(order('sensor', 25));
-  expect(standing).toEqual([]);
+  expect(taken(order('sensor', 24.1)).active).toHaveLength(1);
+  const { active, removed } = taken(order('sensor', 25));
+  expect(active).toEqual([]);
   expect(removed).toMatchObject([{ kind: 'order.end', order: 'sensor', of: 'x' }]);
 });
 
 test('the duration limit does not apply to a flashing order', () => {
   const flash = order('flash', 24 * 300);
   expect(taken(flash, order('input', 48))).toMatchObject({
-    standing: [flash],
+    active: [flash],
     removed: [{ kind: 'order.end', order: 'input' }],
   });
 });

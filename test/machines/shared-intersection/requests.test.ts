@@ -62,13 +62,18 @@ interface Run {
  * Runs the scheduler every `retryMs`, checks that each grant is valid, and returns each grant with
  * its time.
  */
-const run = ({ intersection = quiet, untilMs = 120_000, wishes = () => ({}), ...rest }: Run) => {
+const run = ({
+  intersection = quiet,
+  untilMs = 120_000,
+  requestsAt = () => ({}),
+  ...rest
+}: Run) => {
   let { state = stateOf(intersection) } = rest;
   const grants: { nowMs: number; grant: GrantRights }[] = [];
   for (let nowMs = 10_000; nowMs <= untilMs; nowMs += timing.retryMs) {
     const present = Object.fromEntries(NODES.map((node) => [node, nowMs - 500]));
     const outlook = { state, timing, nowMs, here: NODES, present };
-    const grant = nextGrant(outlook, intersection, wishes(nowMs, state));
+    const grant = nextGrant(outlook, intersection, requestsAt(nowMs, state));
     if (!grant) continue;
     expect(problemsOf(state, grant)).toEqual([]);
     state = apply(state, grant);
@@ -99,8 +104,10 @@ describe('an on-call crossing', () => {
   });
 
   test('gets one walk interval per call, with its clearance inside the right of way', () => {
-    const wishes = (nowMs: number) => ({ walks: nowMs > 30_000 && nowMs < 40_000 ? ['walk'] : [] });
-    const { grants } = run({ wishes });
+    const requestsAt = (nowMs: number) => ({
+      walks: nowMs > 30_000 && nowMs < 40_000 ? ['walk'] : [],
+    });
+    const { grants } = run({ requestsAt });
     const walks = grants.flatMap(({ nowMs, grant }) =>
       grant.grants.filter(({ group }) => group === 'walk').map((one) => ({ nowMs, ...one })),
     );
@@ -115,7 +122,7 @@ describe('an on-call crossing', () => {
     const first = run({ untilMs: 10_000 });
     const { fromMs, greenUntilMs } = turnsOf(first.grants).at(-1) ?? { fromMs: 0, greenUntilMs: 0 };
     const is = (nowMs: number) => nowMs > 10_600;
-    const { grants } = run({ wishes: (nowMs) => ({ walks: is(nowMs) ? ['walk'] : [] }) });
+    const { grants } = run({ requestsAt: (nowMs) => ({ walks: is(nowMs) ? ['walk'] : [] }) });
     const walk = grants.find(({ grant }) => grant.grants.some(({ group }) => group === 'walk'));
     const right = walk?.grant.grants.find(({ group }) => group === 'walk');
     expect(right?.fromMs).toBeGreaterThanOrEqual(fromMs);
@@ -126,7 +133,7 @@ describe('an on-call crossing', () => {
   test('with an exclusive stage is skipped unless it is called', () => {
     const { grants } = run({ intersection: alone });
     expect(new Set(grants.map(({ grant }) => grant.last.stage))).toEqual(new Set(['ns', 'ew']));
-    const called = run({ intersection: alone, wishes: () => ({ walks: ['walk'] }) });
+    const called = run({ intersection: alone, requestsAt: () => ({ walks: ['walk'] }) });
     expect(called.grants.map(({ grant }) => grant.last.stage)).toContain('walk');
   });
 
@@ -154,7 +161,7 @@ describe('a transit vehicle', () => {
       intersection: crossing,
       state,
       untilMs: UNTIL_MS,
-      wishes: (nowMs, { rights }) => {
+      requestsAt: (nowMs, { rights }) => {
         const call = rights?.[0]?.last.call;
         const isStanding = nowMs >= fromMs && nowMs < toMs && !isDone;
         if (call === undefined && grantsOf(rights).includes('t')) isDone = true;
