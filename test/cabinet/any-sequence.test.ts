@@ -1,8 +1,8 @@
 /**
- * Sends random sequences to a driver whose timers fire late and which is suspended now and then,
- * alone or with its host. Neither the driver's judge nor a second one, which shares no code with
- * it, ever finds anything unsafe. The test also checks that it covers something: many sequences are
- * accepted, many rejected, and all kinds of green are shown.
+ * Sends random sequences to a lamp driver whose timers fire late and which is occasionally
+ * suspended, alone or together with its host. Neither the driver's own safety checker nor a second,
+ * independent one may report a violation. The test also checks its own coverage: many sequences
+ * must be accepted, many rejected, and every kind of green must be shown.
  */
 import { describe, expect, test } from 'vitest';
 import { type Driver, SLEEP_MS_MIN } from '../../cabinet/driver.ts';
@@ -16,7 +16,7 @@ const THROWS = 250;
 
 type Random = () => number;
 
-/** Park & Miller's generator. */
+/** Park–Miller pseudorandom number generator. */
 const seeded = (seed: number): Random => {
   let state = seed * 7919 + 1;
   return () => {
@@ -28,14 +28,17 @@ const seeded = (seed: number): Random => {
 const pick = <Item>(random: Random, items: readonly Item[]): Item =>
   items[Math.floor(random() * items.length)] as Item;
 
-/** Mostly about right, sometimes a little or much too short. */
+/** Usually returns `ms` unchanged, but sometimes a slightly shorter or an arbitrary duration. */
 const roughly = (random: Random, ms: number) => {
   const kind = random();
   if (kind < 0.8) return ms;
   return kind < 0.9 ? ms - 100 * random() : 2 * ms * random();
 };
 
-/** A faulty stage controller: stages in any order, phases of any length, some wrong lamps. */
+/**
+ * Generates the timelines of a faulty stage controller: stages in random order, phases of random
+ * length and some invalid lamp states.
+ */
 const anyTimelines = (
   random: Random,
   { groups }: Intersection,
@@ -78,11 +81,13 @@ interface Tally {
   lines: number;
   sleeps: number;
   lamps: Set<Lamp>;
-  /** Whether the driver was suspended: at a shared intersection it then has no time for amber. */
+  /**
+   * Times at which the driver was suspended. At a shared intersection, a suspension skips amber.
+   */
   slept: number[];
 }
 
-/** Runs one seed and returns what the judge found. */
+/** Runs one seed and returns the safety violations. */
 const run = (seed: number, intersection: Intersection, tally: Tally) => {
   const random = seeded(seed);
   const { clock, driver, judge, latch, reports } = bench({ intersection });
@@ -102,12 +107,12 @@ const run = (seed: number, intersection: Intersection, tally: Tally) => {
   const { unsafe, lines } = judge.verdict();
   const hasSlept = (t: number) => tally.slept.some((at) => Math.abs(at - t) < 1);
   tally.lines += lines;
-  tally.sleeps += reports.filter((message) => message.startsWith('slept with')).length;
+  tally.sleeps += reports.filter((message) => message.startsWith('the host was suspended')).length;
   expect(latch.read()).toBeUndefined();
   return intersection.nodes ? unsafe.filter(({ t }) => !hasSlept(t)) : unsafe;
 };
 
-/** Lets some seconds pass, with timers that fire late and occasional suspensions. */
+/** Advances the clock by a few seconds, with late timers and occasional suspensions. */
 const pass = (
   random: Random,
   clock: ReturnType<typeof bench>['clock'],
@@ -130,10 +135,10 @@ const pass = (
 };
 
 describe.each([
-  ['of one node', crossing()],
-  ['of two nodes', sharedCrossing()],
+  ['from one node', crossing()],
+  ['from two nodes', sharedCrossing()],
 ])('random sequences %s', (_, intersection) => {
-  test('never show a conflict, a short amber, a cut-off green or a short clearance', () => {
+  test('never cause a conflict or shorten an amber, a minimum green or a red clearance', () => {
     const tally: Tally = {
       accepted: 0,
       refused: 0,

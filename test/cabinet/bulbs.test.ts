@@ -1,4 +1,4 @@
-/** Lamps as bulbs, and the order in which bulbs are switched. */
+/** Tests the mapping from lamp states to bulbs, and the order in which bulbs are switched. */
 import { describe, expect, test } from 'vitest';
 import {
   type Bulb,
@@ -29,16 +29,19 @@ test.each([
   ['flashingAmber', 'amber', '', '', ''],
   ['flashingRed', 'red', '', 'red', ''],
   ['dark', '', '', '', ''],
-] as const)('%s shines %s then %s; to pedestrians %s then %s', (lamp, light, dark, walk, wait) => {
-  expect(bulbsFor(lamp, vehicle, true).join(' ')).toBe(light);
-  expect(bulbsFor(lamp, vehicle, false).join(' ')).toBe(dark);
-  expect(bulbsFor(lamp, pedestrian, true).join(' ')).toBe(walk);
-  expect(bulbsFor(lamp, pedestrian, false).join(' ')).toBe(wait);
-  expect(isFlashing(lamp, vehicle)).toBe(light !== dark);
-  if (lamp !== 'flashingAmber') expect(isFlashing(lamp, pedestrian)).toBe(walk !== wait);
-});
+] as const)(
+  '%s lights %s then %s for vehicles, and %s then %s for pedestrians',
+  (lamp, light, dark, walk, wait) => {
+    expect(bulbsFor(lamp, vehicle, true).join(' ')).toBe(light);
+    expect(bulbsFor(lamp, vehicle, false).join(' ')).toBe(dark);
+    expect(bulbsFor(lamp, pedestrian, true).join(' ')).toBe(walk);
+    expect(bulbsFor(lamp, pedestrian, false).join(' ')).toBe(wait);
+    expect(isFlashing(lamp, vehicle)).toBe(light !== dark);
+    if (lamp !== 'flashingAmber') expect(isFlashing(lamp, pedestrian)).toBe(walk !== wait);
+  },
+);
 
-test('road users never take the bulbs for less than the lamp that was meant, except in the dark half of a flash', () => {
+test('the lit bulbs claim the road exactly when the lamp state does, except in the dark half of a flash', () => {
   for (const lamp of LAMPS) {
     const taken = lampOf(bulbsFor(lamp, vehicle, true));
     if (claimOf(lamp) !== 'none') expect(claimOf(taken)).not.toBe('none');
@@ -46,7 +49,7 @@ test('road users never take the bulbs for less than the lamp that was meant, exc
   }
 });
 
-describe('switches of three groups', () => {
+describe('switching the bulbs of three signal groups', () => {
   const heads = crossing()
     .groups.slice(0, 3)
     .map((group, k): Group => (k === 2 ? { ...group, kind: 'pedestrian' } : group));
@@ -55,7 +58,7 @@ describe('switches of three groups', () => {
   const lets = (on: ReadonlySet<string>, id: string) =>
     on.has(`${id} green`) || on.has(`${id} amber`);
 
-  /** The lamps that may follow each lamp, including itself. */
+  /** Valid successors of each lamp state, including the state itself. */
   const NEXT: Partial<Record<Lamp, readonly Lamp[]>> = {
     red: ['red', 'redAmber', 'green'],
     redAmber: ['redAmber', 'green', 'red'],
@@ -73,7 +76,7 @@ describe('switches of three groups', () => {
   const names = (of: Bulbs) =>
     Object.entries(of).flatMap(([id, list]) => list.map((bulb: Bulb) => `${id} ${bulb}`));
 
-  test('end what must end before anything begins, and leave no head dark, wherever they stop', () => {
+  test('stops traffic before it releases any, and leaves no signal head dark at any step', () => {
     expect(changes).toHaveLength(100);
     for (const [before, after] of changes) {
       const on = new Set(names(bulbs(before ?? [])));

@@ -1,4 +1,4 @@
-/** The node's side of the connection, against a real lamp driver. */
+/** Tests the node's lamp driver client against a real lamp driver. */
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
@@ -14,7 +14,7 @@ const close = async (cabinet: Cabinet) => {
   await cabinet.close();
 };
 
-/** The node's clock has another origin. */
+/** Offset of the node's clock from the driver's clock. */
 const AHEAD_MS = 123_456;
 const now = () => hostClock.now() + AHEAD_MS;
 
@@ -62,7 +62,7 @@ const bench = async () => {
 
 const red = (untilMs: number) => [{ lamp: 'red' as const, untilMs }];
 
-test('instants of the node’s clock are converted to the driver’s', async () => {
+test('timestamps are converted from the node’s clock to the driver’s clock', async () => {
   const { open, client, told, tells, shown, judge } = await bench();
   expect(client.send({ counter: 0, notAfterMs: 0, timelines: {} })).toBe(false);
   const cabinet = await open();
@@ -91,7 +91,7 @@ test('instants of the node’s clock are converted to the driver’s', async () 
   await close(cabinet);
 });
 
-test('a node whose driver restarts connects again', async () => {
+test('a node reconnects after its driver restarts', async () => {
   const { open, told, tells } = await bench();
   await tells('lost');
   const first = await open();
@@ -104,7 +104,7 @@ test('a node whose driver restarts connects again', async () => {
   await close(second);
 });
 
-test('the best of the recent round trips is used, and its error bound grows with its age', () => {
+test('the fastest recent round trip is used, and its error bound grows with age', () => {
   const clocks = new ClockComparison();
   expect(clocks.synced(0)).toBeUndefined();
   const slow = clocks.asked(0);

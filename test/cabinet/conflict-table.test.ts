@@ -1,7 +1,7 @@
 /**
- * The conflict table over all lamp states, written out: which two lamps may be lit together, for
- * each relation between two groups. The driver, the judge and `isLit` have tables of their own;
- * none of them may call safe what this one calls unsafe.
+ * Spells out the conflict table for all lamp states: for each relation between two signal groups,
+ * which pairs of states may be shown together. The driver, the safety checker and `isLit` each have
+ * their own table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
 import { type Claim, claimOf, createTable } from '../../cabinet/conflict-table.ts';
@@ -15,7 +15,7 @@ const LAMPS: readonly Lamp[] = [
   ...(['amber', 'flashingAmber', 'flashingRed', 'dark'] as const),
 ];
 
-/** `x`: must not be lit together. Rows are a's lamps, columns b's, in the order of `LAMPS`. */
+/** `x` marks a forbidden pair. Rows are states of group a, columns of group b, in `LAMPS` order. */
 const TABLES: Record<string, readonly string[]> = {
   'that conflict': [
     '. . . . . . . .',
@@ -27,7 +27,7 @@ const TABLES: Record<string, readonly string[]> = {
     '. . . . . . . .',
     '. . . . . . . .',
   ],
-  'of which a yields to b': [
+  'where a yields to b': [
     '. . . . . . . .',
     '. . . . . . . .',
     '. x x x x x . .',
@@ -37,7 +37,7 @@ const TABLES: Record<string, readonly string[]> = {
     '. . . . . . . .',
     '. . . . . . . .',
   ],
-  'of which b yields to a': [
+  'where b yields to a': [
     '. . . . . . . .',
     '. . x . x x . .',
     '. . x . x x . .',
@@ -57,14 +57,14 @@ const TABLES: Record<string, readonly string[]> = {
     '. . . . . . . .',
     '. . . . . . . .',
   ],
-  'without relation': Array.from({ length: 8 }, () => '. . . . . . . .'),
+  'that are unrelated': Array.from({ length: 8 }, () => '. . . . . . . .'),
 };
 
 type Pairs = Intersection['conflicts'];
 const RELATIONS: Record<string, { conflicts: Pairs; yields: Pairs }> = {
   'that conflict': { conflicts: [['a', 'b']], yields: [] },
-  'of which a yields to b': { conflicts: [['a', 'b']], yields: [['a', 'b']] },
-  'of which b yields to a': { conflicts: [], yields: [['b', 'a']] },
+  'where a yields to b': { conflicts: [['a', 'b']], yields: [['a', 'b']] },
+  'where b yields to a': { conflicts: [], yields: [['b', 'a']] },
   'that yield to each other': {
     conflicts: [['b', 'a']],
     yields: [
@@ -72,7 +72,7 @@ const RELATIONS: Record<string, { conflicts: Pairs; yields: Pairs }> = {
       ['b', 'a'],
     ],
   },
-  'without relation': { conflicts: [], yields: [] },
+  'that are unrelated': { conflicts: [], yields: [] },
 };
 
 const place = (relation: string): Intersection => {
@@ -88,17 +88,17 @@ const place = (relation: string): Intersection => {
 const tableOf = (clash: (a: Lamp, b: Lamp) => boolean): string[] =>
   LAMPS.map((a) => LAMPS.map((b) => (clash(a, b) ? 'x' : '.')).join(' '));
 
-describe.each(Object.keys(TABLES))('two groups %s', (relation) => {
+describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
   const expected = TABLES[relation] ?? [];
 
-  test('are kept apart by the driver as the table says, in either order', () => {
+  test('the driver’s conflict table matches the expected one, in either argument order', () => {
     const { clash } = createTable(place(relation));
     const one = (group: string, lamp: Lamp) => ({ group, claim: claimOf(lamp) });
     expect(tableOf((a, b) => clash(one('a', a), one('b', b)))).toEqual(expected);
     expect(tableOf((a, b) => clash(one('b', b), one('a', a)))).toEqual(expected);
   });
 
-  test('are found by the judge wherever the table says so', () => {
+  test('the safety checker reports exactly the forbidden pairs', () => {
     const sees = (a: Lamp, b: Lamp) => {
       const judge = createJudge([place(relation)]);
       judge.see({ t: 0, intersection: 'crossing', lamps: { a, b } });
@@ -107,7 +107,7 @@ describe.each(Object.keys(TABLES))('two groups %s', (relation) => {
     expect(tableOf(sees)).toEqual(expected);
   });
 
-  test('treat amber after a permissive green as still yielding', () => {
+  test('amber after a permissive green still counts as yielding', () => {
     const { clash } = createTable(place(relation));
     const claims = (lamp: Lamp, before: Claim) => ({ group: 'a', claim: claimOf(lamp, before) });
     for (const b of LAMPS) {
@@ -121,7 +121,7 @@ describe.each(Object.keys(TABLES))('two groups %s', (relation) => {
   });
 });
 
-test('a lamp counts as lit in plans exactly when the driver lets it claim the road', () => {
+test('a lamp state counts as lit in plans exactly when it claims the road in the driver', () => {
   expect(LAMPS.filter((lamp) => isLit(lamp))).toEqual(
     LAMPS.filter((lamp) => claimOf(lamp) !== 'none'),
   );
@@ -134,7 +134,7 @@ test('a lamp counts as lit in plans exactly when the driver lets it claim the ro
   ]);
 });
 
-test('a group never conflicts with itself', () => {
+test('a signal group never conflicts with itself', () => {
   const { clash } = createTable(place('that conflict'));
   expect(clash({ group: 'a', claim: 'protected' }, { group: 'a', claim: 'protected' })).toBe(false);
 });

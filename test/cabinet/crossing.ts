@@ -1,7 +1,7 @@
 /**
- * A small crossing for the tests of lamp drivers: north and south go together, a left turn yields
- * to south, east conflicts with all three. With it comes a bench that runs a driver on a virtual
- * clock and has a judge watch the lamps.
+ * A small intersection for lamp driver tests: north and south are green together, a left turn
+ * yields to south, and east conflicts with all three. Also provides a fixture that runs a driver on
+ * a virtual clock and passes its lamp states to a safety checker.
  */
 import { readClock } from '../../cabinet/alarm.ts';
 import { createDriver } from '../../cabinet/driver.ts';
@@ -22,7 +22,7 @@ const group = (id: string, flash: 'red' | 'amber'): Group => ({
   flash,
 });
 
-/** Start-up red lasts 5 s, as every amber and clearance do together. */
+/** The test intersection. Its start-up red lasts 5 s, the sum of amber and red clearance. */
 export const crossing = (): Intersection => ({
   id: 'crossing',
   node: 'n1',
@@ -46,13 +46,15 @@ export const crossing = (): Intersection => ({
   ],
 });
 
-/** The same, but a second node serves east. */
+/** The test intersection as a shared intersection: a second node serves east. */
 export const sharedCrossing = (): Intersection => {
   const { node: _, ...rest } = crossing();
   return { ...rest, nodes: { north: 'n1', south: 'n1', left: 'n1', east: 'n2' } };
 };
 
-/** `['green', 10, 'amber', 13]`: in seconds. */
+/**
+ * Compact timeline of lamp states and end times in seconds, such as `['green', 10, 'amber', 13]`.
+ */
 export type Short = readonly (Lamp | number)[];
 
 export const timeline = (short: Short): Timeline =>
@@ -60,7 +62,9 @@ export const timeline = (short: Short): Timeline =>
     typeof lamp === 'string' ? [{ lamp, untilMs: Number(short[k + 1]) * 1000 }] : [],
   );
 
-/** Timelines of `groups`; those not named stay red as long as the longest of the others. */
+/**
+ * Builds timelines for `groups`. Groups missing from `shorts` stay red until the longest one ends.
+ */
 export const timelines = (shorts: Record<string, Short>, groups?: readonly string[]): Timelines => {
   const endS = Math.max(...Object.values(shorts).map((short) => Number(short.at(-1))));
   return Object.fromEntries(
@@ -75,20 +79,23 @@ export interface BenchOptions {
   readonly intersection?: Intersection;
   readonly latch?: Latch;
   readonly clock?: VirtualClock;
-  /** How long the hardware takes for each change. By default no time. */
+  /** Returns the time that the hardware takes for each lamp change. Default: 0. */
   readonly switchMs?: () => number;
-  /** The driver under test; by default the real one. */
+  /** Factory for the driver under test. Default: the real `createDriver`. */
   readonly create?: typeof createDriver;
 }
 
-/** What was lit, for certain, from the end of one change of the bulbs to the begin of the next. */
+/**
+ * An interval in which `lamps` were certainly lit: from the end of one bulb change to the start of
+ * the next.
+ */
 export interface Lit {
   readonly lamps: Lamps;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** A driver under test, with everything that it showed and reported. */
+/** Creates a driver under test and records its lamp states and reports. */
 export const bench = ({
   intersection = crossing(),
   latch = memoryLatch(),
@@ -123,7 +130,7 @@ export const bench = ({
     latch,
     reports,
     lit,
-    /** Sends a sequence with the next number; groups not named stay red. */
+    /** Sends a sequence with the next counter value. Unlisted groups stay red. */
     send: (shorts: Record<string, Short>, groups?: readonly string[]) =>
       driver.accept({
         incarnation: 1,
@@ -131,7 +138,7 @@ export const bench = ({
         notAfterMs: Number.MAX_VALUE,
         timelines: timelines(shorts, groups),
       }).refused,
-    /** Orders flashing or dark lamps, until this second. */
+    /** Sends an override for flashing or dark lamps that expires at `untilS`. */
     order: (lamps: 'amber' | 'dark', untilS: number, node = 'n1') =>
       driver.flash(node, {
         incarnation: 1,
@@ -139,7 +146,7 @@ export const bench = ({
         lamps,
         untilMs: untilS * 1000,
       }).refused,
-    /** What a group showed: `red 0, green 5, …`, with the second of each change. */
+    /** Returns a group's lamp states with their start times in seconds: `red 0, green 5, …`. */
     story: (id: string): string =>
       seen
         .filter(({ lamps }, k) => lamps[id] !== seen[k - 1]?.lamps[id])

@@ -1,4 +1,4 @@
-/** A lamp driver does not wait for the disk of its latches, crash reports and keys. */
+/** Tests that a lamp driver never blocks on disk I/O for latches, crash reports or keys. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { createKeyFile, newDistrictKey, replaceKeyFiles } from '../../runtime/ke
 import { temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
 
-/** A folder in which a latch cannot be written: like a disk that hangs, a pipe never opens. */
+/** Simulates a hung disk: the latch's temporary file is a named pipe, so opening it blocks. */
 const hangingFolder = (home: string) => {
   mkdirSync(join(home, 'latch'));
   execFileSync('mkfifo', [join(home, 'latch', 'crossing.latch.draft')]);
@@ -25,7 +25,7 @@ const start = (home: string, ...flags: string[]) => {
   return { ...running, text: () => text };
 };
 
-test('a latch on a disk that hangs stops no lamp, and is said not to be durable', {
+test('on a hung disk, latched lamps keep flashing and the driver reports that the latch was not persisted', {
   tags: 'long',
 }, async () => {
   const home = temporaryFolder();
@@ -40,12 +40,15 @@ test('a latch on a disk that hangs stops no lamp, and is said not to be durable'
     reds.add(readFileSync(bulb(home, 'east/red'), 'utf8'));
     expect(reds.size).toBe(2);
   }, SOON);
-  await vi.waitFor(() => expect(text()).toContain('the latch is not durable: the disk'), SOON);
+  await vi.waitFor(
+    () => expect(text()).toContain('the latch could not be persisted: disk operation timed out'),
+    SOON,
+  );
   driver.kill('SIGTERM');
   expect(await exit).toBe(0);
 });
 
-test('a driver that crashes leaves red lamps, its exit code and no process, though the disk hangs', {
+test('a driver that crashes with a hung disk leaves the lamps red, exits with code 4 and leaves no child process', {
   tags: 'long',
 }, async () => {
   const home = temporaryFolder();
@@ -61,7 +64,7 @@ test('a driver that crashes leaves red lamps, its exit code and no process, thou
   }
 });
 
-test('a latch is stored though the process that would write it has just ended', {
+test('a latch is persisted even if the I/O process has just been killed', {
   tags: 'long',
 }, async () => {
   const home = temporaryFolder();
@@ -74,7 +77,7 @@ test('a latch is stored though the process that would write it has just ended', 
   await vi.waitFor(() => expect(stored()).toContain('north'), SOON);
 });
 
-test('a driver takes the keys of a changed file', async () => {
+test('a driver reloads its key file when the file changes', async () => {
   const home = temporaryFolder();
   const file = join(home, 'town.key');
   createKeyFile(file, { district: [newDistrictKey('seal')] });
@@ -89,6 +92,6 @@ test('a driver takes the keys of a changed file', async () => {
   await send(socket, 1);
   const next = newDistrictKey('seal');
   replaceKeyFiles([{ file, content: { district: [next] } }]);
-  const taken = `has taken the keys of ${file}: ${next.id} (seal)`;
+  const taken = `reloaded the keys from ${file}: ${next.id} (seal)`;
   await vi.waitFor(() => expect(text).toContain(taken), SOON);
 });

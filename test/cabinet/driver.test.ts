@@ -1,32 +1,30 @@
-/**
- * Tables for the lamp driver: which sequences it receives, and what the lamps then show, and when.
- */
+/** Tests which lamp states the lamp driver shows, and when, for given sequences. */
 import { describe, expect, test } from 'vitest';
 import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { bench, crossing, type Short, sharedCrossing, timelines } from './crossing.ts';
 
-/** A green from second 6 to 16 and what follows it. */
+/** A green from second 6 to 16, followed by amber and red clearance. */
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
-/** The groups of n1, where the crossing is shared. */
+/** Signal groups that n1 serves at the shared intersection. */
 const n1 = ['north', 'south', 'left'];
 
 describe('without commands', () => {
-  test('it shows red, then all groups flash together', () => {
+  test('the driver shows red, then all groups start flashing together', () => {
     const { clock, story } = bench();
     clock.run(60_000);
     expect(story('north')).toBe('red 0, flashingAmber 5');
     expect(story('east')).toBe('red 0, flashingRed 5');
   });
 
-  test('a shared intersection flashes red, whatever its description says', () => {
+  test('a shared intersection flashes red, regardless of its `flash` settings', () => {
     const { clock, story } = bench({ intersection: sharedCrossing() });
     clock.run(60_000);
     expect(story('north')).toBe('red 0, flashingRed 5');
   });
 
-  test('conflicting groups never flash amber together, even when the description says so', () => {
+  test('conflicting groups never flash amber together, even if they are configured to', () => {
     const intersection = crossing();
     const groups = intersection.groups.map((group) => ({ ...group, flash: 'amber' as const }));
     const { clock, story } = bench({ intersection: { ...intersection, groups } });
@@ -36,7 +34,7 @@ describe('without commands', () => {
 });
 
 describe('a sequence', () => {
-  test('of a node that dies ends in red, and the lamps then flash', () => {
+  test('ends in red if its node dies, and the lamps then flash', () => {
     const { clock, send, story, judge } = bench();
     expect(send({ north: green })).toBeUndefined();
     clock.run(60_000);
@@ -45,14 +43,14 @@ describe('a sequence', () => {
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('flashing waits until the last clearance is over', () => {
+  test('is followed by flashing only after the last red clearance has elapsed', () => {
     const { clock, send, story } = bench();
     send({ north: ['red', 6, 'green', 16, 'amber', 19, 'red', 19] });
     clock.run(60_000);
     expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
   });
 
-  test('that arrives late is joined at the present instant', () => {
+  test('that arrives late takes effect from the current time', () => {
     const { clock, send, story } = bench();
     send({ east: ['red', 30] });
     clock.run(10_000);
@@ -61,7 +59,7 @@ describe('a sequence', () => {
     expect(story('north')).toBe('red 0, green 10, amber 16, red 19, flashingAmber 21');
   });
 
-  test('skips a green that is too late for its minimum, and shows the next one', () => {
+  test('skips a green with less than its minimum remaining, and shows the next green', () => {
     const { clock, send, story, reports } = bench();
     send({ east: ['red', 30] });
     clock.run(12_000);
@@ -72,14 +70,14 @@ describe('a sequence', () => {
     expect(reports).toEqual(['north stays red: too late for its minimum green']);
   });
 
-  test('waits for the end of start-up red with its first green', () => {
+  test('delays its first green until start-up red has ended', () => {
     const { clock, send, story } = bench();
     expect(send({ north: ['green', 16, 'amber', 19, 'red', 21] })).toBeUndefined();
     clock.run(20_000);
     expect(story('north')).toBe('red 0, green 5, amber 16, red 19');
   });
 
-  test('ends flashing through the steady red of a start-up', () => {
+  test('ends flashing with a steady start-up red', () => {
     const { clock, send, story } = bench();
     clock.run(100_000);
     send({ north: ['green', 116, 'amber', 119, 'red', 121] });
@@ -88,12 +86,12 @@ describe('a sequence', () => {
     expect(story('east')).toBe('red 0, flashingRed 5, red 100');
   });
 
-  test('keeps the minimum green of a group that the previous sequence lit', () => {
+  test('must respect the minimum of a green that the previous sequence started', () => {
     const { clock, send, story } = bench();
     send({ north: green });
     clock.run(8_000);
     expect(send({ north: ['green', 10, 'amber', 13, 'red', 15] })).toBe(
-      'north: green from 6000 ms to 10000 ms is less than its minimum of 5000 ms',
+      'north: green from 6000 ms to 10000 ms is shorter than the minimum of 5000 ms',
     );
     expect(send({ north: ['green', 11, 'amber', 14, 'red', 16] })).toBeUndefined();
     clock.run(15_000);
@@ -119,7 +117,7 @@ describe('a sequence', () => {
   });
 });
 
-describe('two nodes at one intersection', () => {
+describe('with two nodes at one intersection', () => {
   const n2 = ['east'];
 
   test('the second of two conflicting sequences is rejected', () => {
@@ -134,12 +132,14 @@ describe('two nodes at one intersection', () => {
     expect(story('east')).toBe('red 0, green 21, amber 28, red 31, flashingRed 33');
   });
 
-  test('a sequence over groups of both is rejected', () => {
+  test('a sequence for groups of both nodes is rejected', () => {
     const { send } = bench({ intersection: sharedCrossing() });
-    expect(send({ north: green })).toBe('groups of more than one node: north and east');
+    expect(send({ north: green })).toBe(
+      'signal groups north and east are commanded by different nodes',
+    );
   });
 
-  test('each node counts its own sequences', () => {
+  test('each node has its own sequence counter', () => {
     const { driver } = bench({ intersection: sharedCrossing() });
     const say = (counter: number, group: string, groups: string[]) =>
       driver.accept({
@@ -150,12 +150,12 @@ describe('two nodes at one intersection', () => {
       }).refused;
     expect(say(7, 'north', n1)).toBeUndefined();
     expect(say(1, 'east', n2)).toBeUndefined();
-    expect(say(6, 'north', n1)).toBe('n1 said 1.6, not later than 1.7');
+    expect(say(6, 'north', n1)).toBe('stale command from n1: 1.6 is not newer than 1.7');
   });
 });
 
-describe('timers that come late', () => {
-  test('an amber that began late keeps its length, and conflicting greens begin later', () => {
+describe('when timers fire late', () => {
+  test('a late amber keeps its full duration, and conflicting greens are delayed', () => {
     const { clock, send, story, judge } = bench();
     send({ north: green, east: ['red', 21, 'green', 31, 'amber', 34, 'red', 36] });
     clock.run(15_900);
@@ -166,7 +166,7 @@ describe('timers that come late', () => {
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('after a suspension no earlier sequence is valid: amber, red, then flashing', () => {
+  test('a long pause discards all sequences: the lamps show amber, red, then flash', () => {
     const { clock, send, story, reports } = bench();
     send({ north: green, east: ['red', 21, 'green', 51, 'amber', 54, 'red', 56] });
     clock.run(10_000);
@@ -174,12 +174,12 @@ describe('timers that come late', () => {
     clock.run(60_000);
     expect(story('north')).toBe('red 0, green 6, amber 25, red 28, flashingAmber 30');
     expect(story('east')).toBe('red 0, flashingRed 30');
-    expect(reports).toEqual(['slept 9000 ms; dropped every sequence']);
+    expect(reports).toEqual(['the process was paused for 9000 ms; discarded all sequences']);
   });
 });
 
-describe('a suspended host, whose clock stood still with it', () => {
-  test('invalidates all earlier sequences: amber, red, then flashing', () => {
+describe('after a host suspension that stopped the clock, the driver', () => {
+  test('discards all sequences: the lamps show amber, red, then flash', () => {
     const { clock, driver, send, story, reports, judge } = bench();
     send({ north: green, east: ['red', 21, 'green', 51, 'amber', 54, 'red', 56] });
     clock.run(12_000);
@@ -188,23 +188,23 @@ describe('a suspended host, whose clock stood still with it', () => {
     clock.run(60_000);
     expect(story('north')).toBe('red 0, green 6, amber 12, red 15, flashingAmber 17');
     expect(story('east')).toBe('red 0, flashingRed 17');
-    expect(reports).toEqual(['slept with its host for 3600000 ms; dropped every sequence']);
+    expect(reports).toEqual(['the host was suspended for 3600000 ms; discarded all sequences']);
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('flashes red at once at a shared intersection, because others may have had their green', () => {
+  test('flashes red immediately at a shared intersection, because conflicting groups may have turned green', () => {
     const { clock, driver, send, story, reports } = bench({ intersection: sharedCrossing() });
     send({ north: green }, n1);
     clock.run(7_000);
     driver.suspended(500);
     expect(story('north')).toBe('red 0, green 6, flashingRed 7');
-    expect(reports).toEqual(['slept with its host for 500 ms; dropped every sequence']);
+    expect(reports).toEqual(['the host was suspended for 500 ms; discarded all sequences']);
     send({ north: ['red', 11, 'green', 30, 'amber', 33, 'red', 40] }, n1);
     clock.run(20_000);
     expect(story('north')).toBe('red 0, green 6, flashingRed 7, red 7, green 12');
   });
 
-  test('still completes the minimum of a green that has just begun', () => {
+  test('still completes the minimum of a green that has just started', () => {
     const { clock, driver, send, story } = bench();
     send({ north: green });
     clock.run(7_000);
@@ -213,7 +213,7 @@ describe('a suspended host, whose clock stood still with it', () => {
     expect(story('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
   });
 
-  test('lights no green before start-up red has passed, whatever arrives', () => {
+  test('shows no green until start-up red has elapsed, even if a sequence requests it', () => {
     const { clock, driver, send, story } = bench();
     send({ east: ['red', 60] });
     clock.run(20_000);
@@ -224,8 +224,8 @@ describe('a suspended host, whose clock stood still with it', () => {
   });
 });
 
-describe('pedestrians', () => {
-  /** East is a pedestrian crossing: 5 s of walk, 3 s of clearance, 2 s of red. */
+describe('at a pedestrian crossing', () => {
+  /** East is a pedestrian crossing with 5 s of walk, 3 s of clearance and 2 s of red clearance. */
   const walking = () => {
     const { groups, ...rest } = crossing();
     const east = { ...groups[3]!, kind: 'pedestrian' as const };
@@ -235,22 +235,26 @@ describe('pedestrians', () => {
 
   test.each([
     [
-      'during their walk',
+      'rejected during the walk interval',
       ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
       'east: green from 6000 ms to 11000 ms conflicts with north: green from 10000 ms to 20000 ms',
     ],
     [
-      'during their clearance',
+      'rejected during the clearance interval',
       ['red', 13, 'green', 20, 'amber', 23, 'red', 30],
       'east: amber from 11000 ms to 14000 ms conflicts with north: green from 13000 ms to 20000 ms',
     ],
     [
-      'within their red clearance',
+      'rejected during the red clearance',
       ['red', 15, 'green', 20, 'amber', 23, 'red', 30],
-      'north: green from 15000 ms to 20000 ms comes within the red clearance of east, which ends 16000 ms',
+      'north: green from 15000 ms to 20000 ms overlaps the red clearance of east, which ends at 16000 ms',
     ],
-    ['after it', ['red', 16, 'green', 21, 'amber', 24, 'red', 30], undefined],
-  ] as const)('never meet vehicles that have %s', (_, north, refused) => {
+    [
+      'accepted after the red clearance',
+      ['red', 16, 'green', 21, 'amber', 24, 'red', 30],
+      undefined,
+    ],
+  ] as const)('a conflicting vehicle green is %s', (_, north, refused) => {
     expect(walking().send({ east: walk, north })).toBe(refused);
   });
 
@@ -258,25 +262,25 @@ describe('pedestrians', () => {
     [
       'walk',
       ['red', 6, 'green', 10, 'amber', 13, 'red', 30],
-      'east: green from 6000 ms to 10000 ms is less than its minimum of 5000 ms',
+      'east: green from 6000 ms to 10000 ms is shorter than the minimum of 5000 ms',
     ],
     [
       'clearance',
       ['red', 6, 'green', 11, 'amber', 13, 'red', 30],
-      'east: amber from 11000 ms to 13000 ms is less than its 3000 ms',
+      'east: amber from 11000 ms to 13000 ms is shorter than the required 3000 ms',
     ],
-  ] as const)('get their whole %s', (_, east, refused) => {
+  ] as const)('a sequence that shortens the %s interval is rejected', (_, east, refused) => {
     expect(walking().send({ east })).toBe(refused);
   });
 });
 
-describe('the judge inside the driver', () => {
-  test("latches instead of showing a conflict that the driver's own table has lost", () => {
+describe('the driver’s built-in safety checker', () => {
+  test('latches instead of showing a conflict that is missing from the driver’s conflict table', () => {
     const { conflicts: all, ...rest } = crossing();
     let reads = 0;
     const forgetful = {
       ...rest,
-      /** Complete for its first readers, the judges of bench and driver; then empty. */
+      /** Returns all conflicts to the fixture's and the driver's safety checkers, then none. */
       get conflicts() {
         reads += 1;
         return reads <= 2 ? all : [];
@@ -286,25 +290,29 @@ describe('the judge inside the driver', () => {
     expect(send({ north: green, east: green })).toBeUndefined();
     clock.run(60_000);
     expect(reads).toBe(3);
-    expect(latch.read()).toBe('about to show north green while east green');
+    expect(latch.read()).toBe(
+      'blocked an unsafe lamp change: north shows green while east shows green',
+    );
     expect(story('north')).toBe('red 0, flashingRed 6');
     expect(story('east')).toBe('red 0, flashingRed 6');
     expect(judge.verdict().unsafe).toEqual([]);
   });
 });
 
-describe('latched', () => {
+describe('latching', () => {
   const clash = { north: 'green', east: 'amber', south: 'red', left: 'red' } as const;
 
-  test('lamps that are sensed to conflict latch to flashing until they are cleared, across restarts', () => {
+  test('sensed conflicting lamps latch the driver to flashing until it is cleared, even across restarts', () => {
     const latch = memoryLatch();
     const { clock, driver, send, story } = bench({ latch });
     send({ north: green });
     clock.run(10_000);
     driver.sensed(clash);
     expect(story('north')).toBe('red 0, green 6, flashingRed 10');
-    expect(latch.read()).toBe('sensed north green with east amber');
-    expect(send({ north: green })).toBe('latched to flashing: sensed north green with east amber');
+    expect(latch.read()).toBe('sensed conflicting lamps: north green with east amber');
+    expect(send({ north: green })).toBe(
+      'latched to flashing: sensed conflicting lamps: north green with east amber',
+    );
     const next = bench({ latch, clock });
     clock.run(20_000);
     expect(next.story('north')).toBe('flashingRed 10');
@@ -314,7 +322,7 @@ describe('latched', () => {
     expect(latch.read()).toBeUndefined();
   });
 
-  test('a latch that cannot be stored or cleared on disk is reported, and stays', () => {
+  test('a latch that cannot be persisted or deleted is reported and stays in effect', () => {
     let kept: string | undefined;
     const latch = {
       read: () => kept,
@@ -326,8 +334,8 @@ describe('latched', () => {
     const { driver, reports } = bench({ latch });
     driver.fail('a relay');
     expect(reports).toEqual([
-      'latched to flashing: a relay; once it is mended: greenwave clear crossing',
-      'the latch is not durable: EROFS',
+      'latched to flashing: a relay; after the repair, run: greenwave clear crossing',
+      'the latch could not be persisted: EROFS',
     ]);
     expect(driver.clear()).toEqual({
       reason: 'a relay',
@@ -337,7 +345,7 @@ describe('latched', () => {
     expect(driver.lamps()).toMatchObject({ north: 'flashingRed' });
   });
 
-  test('it flashes on until the disk has removed its latch, and stays if the lamps fail meanwhile', async () => {
+  test('the lamps flash until the stored latch is deleted, and stay latched if they fail again meanwhile', async () => {
     let removed = () => {};
     const written: (string | undefined)[] = [];
     const latch = {
@@ -365,7 +373,7 @@ describe('latched', () => {
     expect(written).toEqual(['a relay', undefined, 'a relay', undefined]);
   });
 
-  test('an intersection that was cleared follows sequences again, after steady red', () => {
+  test('a cleared intersection shows steady red, then executes sequences again', () => {
     const { clock, driver, send, story } = bench();
     driver.fail('a relay');
     clock.run(10_000);
@@ -378,15 +386,15 @@ describe('latched', () => {
     expect(driver.clear()).toEqual({});
   });
 
-  test('lamps that are sensed as commanded do not latch', () => {
+  test('sensed lamps without a conflict do not latch the driver', () => {
     const { driver, latch } = bench();
     driver.sensed({ north: 'green', south: 'green', left: 'greenPermissive', east: 'red' });
     expect(latch.read()).toBeUndefined();
   });
 });
 
-describe('told to stop', () => {
-  test('the driver ends a green through its minimum, amber and clearance', () => {
+describe('on shutdown', () => {
+  test('the driver ends a green after its minimum, with amber and red clearance', () => {
     const { clock, driver, send, story } = bench();
     send({ north: green });
     clock.run(8_000);
@@ -399,7 +407,7 @@ describe('told to stop', () => {
     expect(endedMs).toBe(16_000);
   });
 
-  test('the driver cuts no long minimum short, and ends within the time that it names', () => {
+  test('the driver completes a long minimum green and stops within its stated maximum shutdown time', () => {
     const groups = crossing().groups.map((group) => ({ ...group, minGreenS: 20 }));
     const intersection = { ...crossing(), groups };
     const { clock, driver, send, story, judge } = bench({ intersection });
@@ -415,7 +423,7 @@ describe('told to stop', () => {
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('a driver whose lamps are red or flashing ends at once', () => {
+  test('a driver whose lamps are red or flashing stops immediately', () => {
     const { clock, driver } = bench();
     let ended = 0;
     driver.end(() => {

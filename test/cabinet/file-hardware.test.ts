@@ -1,4 +1,4 @@
-/** Bulbs as files: what is written and read back, and how lamps react to a broken file. */
+/** Tests file-backed bulbs: the values written and read back, and the response to a broken file. */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -13,7 +13,7 @@ import { quickCrossing, temporaryFolder } from './quick-district.ts';
 const fileOf = (folder: string, bulb: string) => join(folder, 'crossing', bulb, 'value');
 const red = { north: ['red'], south: ['red'], left: ['red'], east: ['red'] } as const;
 
-describe('files', () => {
+describe('bulb files', () => {
   test('are created for a new intersection, and contain 1 for on and 0 for off', () => {
     const folder = temporaryFolder();
     const hardware = fileHardware(folder, quickCrossing());
@@ -28,7 +28,7 @@ describe('files', () => {
     expect(hardware.sense()).toEqual({ ...red, north: ['green'] });
   });
 
-  test('of pedestrians are red and green', () => {
+  test('for pedestrians are red and green only', () => {
     const folder = temporaryFolder();
     const { groups, ...rest } = quickCrossing();
     const [first, ...others] = groups;
@@ -37,7 +37,7 @@ describe('files', () => {
     expect(existsSync(fileOf(folder, 'north/amber'))).toBe(false);
   });
 
-  test('stay within their folder, whatever the names of intersection and groups', () => {
+  test('stay inside their directory, whatever the intersection and group ids are', () => {
     const folder = temporaryFolder();
     const { groups, ...rest } = quickCrossing();
     const [first] = groups;
@@ -46,17 +46,19 @@ describe('files', () => {
     expect(existsSync(join(folder, 'a', 'red'))).toBe(false);
   });
 
-  test('are rejected when one is missing, with its path', () => {
+  test('are rejected if one is missing, and the error lists its path', () => {
     const folder = temporaryFolder();
     fileHardware(folder, quickCrossing());
     rmSync(dirname(fileOf(folder, 'east/green')), { recursive: true });
     const value = fileOf(folder, 'east/green');
     expect(() => fileHardware(folder, quickCrossing())).toThrow(
-      new CabinetError(`bulbs of crossing have no file; link each to its pin:\n  ${value}`),
+      new CabinetError(
+        `bulb files of crossing are missing; link each bulb to its pin:\n  ${value}`,
+      ),
     );
   });
 
-  test('may be links to pins, and an input at the lamp shows the real state', () => {
+  test('may be links to pins, and a separate input pin reports the actual state', () => {
     const [folder, gpio] = [temporaryFolder(), temporaryFolder()];
     fileHardware(folder, quickCrossing());
     for (const pin of ['gpio17', 'gpio27']) {
@@ -75,7 +77,7 @@ describe('files', () => {
     expect(hardware.sense()).toEqual({ ...red, north: ['green'] });
   });
 
-  test('that cannot be written are reported with the reason; everything that ends is switched, and no green is lit', () => {
+  test('that cannot be written are reported with the cause; greens still end, and no new green is lit', () => {
     const folder = temporaryFolder();
     const hardware = fileHardware(folder, quickCrossing());
     hardware.light({ ...red, north: ['green'] });
@@ -92,14 +94,14 @@ describe('files', () => {
       '0\n',
       '1\n',
     ]);
-    // A failed switch is tried again.
+    // A failed write is retried.
     rmSync(full);
     writeFileSync(full, '0\n');
     hardware.light(wanted);
     expect([text('north/amber'), text('east/green')]).toEqual(['1\n', '1\n']);
   });
 
-  test('that could not be switched count as neither on nor off', () => {
+  test('have an unknown state after a failed write, and are written again', () => {
     const folder = temporaryFolder();
     const hardware = fileHardware(folder, quickCrossing());
     hardware.light(red);
@@ -113,15 +115,15 @@ describe('files', () => {
     expect(readFileSync(value, 'utf8')).toBe('1\n');
   });
 
-  test('with other contents than 0 or 1 are an error', () => {
+  test('that contain neither 0 nor 1 cause an error', () => {
     const folder = temporaryFolder();
     const hardware = fileHardware(folder, quickCrossing());
     writeFileSync(fileOf(folder, 'north/red'), 'maybe');
-    expect(() => hardware.sense()).toThrow('says "maybe", not 0 or 1');
+    expect(() => hardware.sense()).toThrow('contains "maybe", expected 0 or 1');
   });
 });
 
-describe('a cabinet whose lamps are files', () => {
+describe('a cabinet with file-backed bulbs', () => {
   const open = async (folder: string) => {
     const latch = memoryLatch();
     const said: Lamps[] = [];
@@ -148,7 +150,7 @@ describe('a cabinet whose lamps are files', () => {
   const shows = (folder: string, bulb: string) =>
     readFileSync(fileOf(folder, bulb), 'utf8').trim() === '1';
 
-  test('flashes on the files, and leaves red when it ends', async () => {
+  test('flashes by writing the files, and leaves the lamps red on shutdown', async () => {
     const folder = temporaryFolder();
     const { end, latch } = await open(folder);
     await vi.waitFor(() => expect(shows(folder, 'north/amber')).toBe(true), 4_000);
@@ -161,19 +163,19 @@ describe('a cabinet whose lamps are files', () => {
     expect(latch.read()).toBeUndefined();
   });
 
-  test('latches when another program lights a bulb, and names the bulb', async () => {
+  test('latches when another process switches a bulb on, and reports which bulb', async () => {
     const folder = temporaryFolder();
     const { latch, said, reports } = await open(folder);
     writeFileSync(fileOf(folder, 'north/green'), '1\n');
     await vi.waitFor(() => expect(latch.read()).toBeDefined(), 4_000);
-    expect(latch.read()).toBe('north green shines though it is off');
+    expect(latch.read()).toBe('north green is lit but switched off');
     expect(said.at(-1)).toMatchObject({ north: 'flashingRed', east: 'flashingRed' });
     expect(reports).toEqual([
-      'latched to flashing: north green shines though it is off; once it is mended: greenwave clear crossing',
+      'latched to flashing: north green is lit but switched off; after the repair, run: greenwave clear crossing',
     ]);
   });
 
-  test('latches from the start when a bulb cannot be switched, and lights no green', async () => {
+  test('latches at start-up if a bulb cannot be switched, and rejects sequences', async () => {
     const folder = temporaryFolder();
     fileHardware(folder, quickCrossing());
     rmSync(fileOf(folder, 'north/red'));

@@ -1,4 +1,4 @@
-/** The latch on disk is durable, and no fault of the disk makes it forgotten. */
+/** Tests that the latch file is durable and that no disk fault clears a latch. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,7 +6,7 @@ import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { diskLatch } from '../../runtime/io/disk.ts';
 import { temporaryFolder } from './quick-district.ts';
 
-test('a reason survives the process that wrote it, until it is cleared', async () => {
+test('the cause of a latch stays on disk until the latch is cleared', async () => {
   const file = latchFile(join(temporaryFolder(), 'deep', 'er'), 'a b');
   expect(await readLatch(file)).toBeUndefined();
   await writeLatch(file, 'north with east');
@@ -18,7 +18,7 @@ test('a reason survives the process that wrote it, until it is cleared', async (
   await writeLatch(file, undefined);
 });
 
-test('a latch that cannot be written is reported, and holds as long as the process', async () => {
+test('a failed write is reported, and the latch stays in effect in memory', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'taken'), '');
   const latch = await diskLatch(latchFile(join(folder, 'taken'), 'x'));
@@ -26,11 +26,11 @@ test('a latch that cannot be written is reported, and holds as long as the proce
   expect(latch.read()).toBe('north with east');
 });
 
-test('a latch where there can be no folder is reported', async () => {
+test('writing a latch fails if its directory cannot be created', async () => {
   await expect(writeLatch('/proc/no/such/x.latch', 'north with east')).rejects.toThrow('ENOENT');
 });
 
-test('a latch that cannot be read counts as latched, and one that cannot be removed stays', async () => {
+test('an unreadable latch file counts as latched, and stays latched if it cannot be deleted', async () => {
   const file = latchFile(temporaryFolder(), 'x');
   mkdirSync(file);
   const latch = await diskLatch(file);
@@ -39,7 +39,7 @@ test('a latch that cannot be read counts as latched, and one that cannot be remo
   expect(await readLatch(file)).toBe(`${file} cannot be read (EISDIR)`);
 });
 
-test('the last of many writes is what stays', async () => {
+test('the last of several concurrent writes wins', async () => {
   const file = latchFile(temporaryFolder(), 'x');
   const latch = await diskLatch(file);
   const reasons = ['a', undefined, 'b', undefined, 'c'];

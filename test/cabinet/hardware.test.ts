@@ -1,4 +1,4 @@
-/** The contract of every kind of hardware: in memory, in files, and the relays of the docs. */
+/** Contract tests for every `Hardware` implementation: memory, files and the documented relays. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Bulbs } from '../../cabinet/bulbs.ts';
@@ -19,10 +19,13 @@ interface Board {
   read(): number;
 }
 type Relays = (intersection: Intersection, board: Board) => Hardware;
-/** The file imports the package by its name, which only a project that has it installed resolves. */
+/**
+ * Imported dynamically, because the example imports the package by name, which resolves only in a
+ * project that has it installed.
+ */
 const { relays }: { relays: Relays } = await import(join(ROOT, 'examples/project/relays.ts'));
 
-/** A board in memory that stores what is written to it, until it breaks. */
+/** Creates an in-memory relay board that records writes and can be made to fail. */
 const boardOf = () => {
   let register = 0;
   let left = Number.POSITIVE_INFINITY;
@@ -53,7 +56,7 @@ const kinds: [string, (intersection: Intersection) => Hardware][] = [
 
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
 
-/** A driver that plays one green of north. */
+/** Starts a driver on `hardware` and schedules one green for north. */
 const play = (hardware: Hardware) => {
   const intersection = crossing();
   const clock = new VirtualClock();
@@ -79,7 +82,7 @@ const play = (hardware: Hardware) => {
 };
 
 describe.each(kinds)('bulbs %s', (_, make) => {
-  test('pass the lamp test, and are left red', async () => {
+  test('pass the lamp test and are left red', async () => {
     const hardware = make(crossing());
     expect(await checkHardware(crossing(), hardware)).toEqual([]);
     expect(Object.values(hardware.sense()).flat()).toEqual(['red', 'red', 'red', 'red']);
@@ -98,7 +101,7 @@ describe.each(kinds)('bulbs %s', (_, make) => {
     expect(latch.read()).toBeUndefined();
   });
 
-  test('that report bulbs which do not shine make the driver latch', () => {
+  test('make the driver latch if they are sensed as lit while switched off', () => {
     const good = make(crossing());
     const lying: Hardware = {
       light: good.light,
@@ -106,11 +109,11 @@ describe.each(kinds)('bulbs %s', (_, make) => {
     };
     const { clock, latch } = play(lying);
     clock.run(1_000);
-    expect(latch.read()).toContain('east green shines though it is off');
+    expect(latch.read()).toContain('east green is lit but switched off');
   });
 });
 
-describe('relays, between one state and the next', () => {
+describe('during a lamp change, relays', () => {
   const red = { north: ['red'], south: ['red'], left: ['red'], east: ['red'] } satisfies Bulbs;
   const states: Bulbs[] = [
     red,
@@ -123,7 +126,7 @@ describe('relays, between one state and the next', () => {
   ];
   const pairs = states.flatMap((from) => states.map((to) => ({ from, to })));
 
-  test('light no green before everything that must end has ended, and no head is dark', () => {
+  test('light no green before conflicting greens have ended, and leave no signal head dark', () => {
     for (const { from, to } of pairs) {
       const { board, words } = boardOf();
       const hardware = relays(crossing(), board);
@@ -136,7 +139,7 @@ describe('relays, between one state and the next', () => {
         for (const [group, bulbs] of Object.entries(hardware.sense())) {
           const [was, next] = [from[group] ?? [], to[group] ?? []];
           for (const bulb of bulbs) expect([...was, ...next]).toContain(bulb);
-          // No course has green after amber.
+          // Green never directly follows amber.
           const isCourse = !(was.includes('amber') && !was.includes('red') && next[0] === 'green');
           if (was.length > 0 && next.length > 0 && isCourse) expect(bulbs).not.toEqual([]);
         }
@@ -148,7 +151,7 @@ describe('relays, between one state and the next', () => {
     }
   });
 
-  test.each([0, 1])('that fail after %i writes let nobody go, and report it', (writes) => {
+  test.each([0, 1])('that fail after %i writes throw an error and release no traffic', (writes) => {
     const { board, breakAfter } = boardOf();
     const hardware = relays(crossing(), board);
     hardware.light({ ...red, north: ['amber'] });

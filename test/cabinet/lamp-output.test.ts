@@ -1,4 +1,4 @@
-/** Bulbs that do not follow their commands: what is detected, and how the lamps react. */
+/** Tests which bulb faults are detected, and how the lamps respond to them. */
 import { describe, expect, test } from 'vitest';
 import type { Bulb, Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
@@ -10,7 +10,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossing, type Short, timelines } from './crossing.ts';
 
-/** Memory, with faults. */
+/** In-memory hardware with fault injection. */
 const faulty = (intersection: Intersection) => {
   const good = memoryHardware(intersection);
   const stuck = new Map<string, boolean>();
@@ -44,7 +44,7 @@ const faulty = (intersection: Intersection) => {
   };
 };
 
-/** A driver with bulbs. */
+/** Creates a driver whose lamp output is connected to hardware with fault injection. */
 const bench = (intersection = crossing(), startMs = 0) => {
   const clock = new VirtualClock(startMs);
   const bulbs = faulty(intersection);
@@ -98,8 +98,8 @@ const bench = (intersection = crossing(), startMs = 0) => {
 
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
 
-describe('bulbs that follow', () => {
-  test('shine as the lamps do, and nothing is reported', () => {
+describe('working bulbs', () => {
+  test('match the lamp states, and no fault is reported', () => {
     const { clock, send, shining, latch, reports } = bench();
     send({ north: green });
     const story: string[] = [];
@@ -113,7 +113,7 @@ describe('bulbs that follow', () => {
     expect(reports).toEqual([]);
   });
 
-  test('flash together, starting with the light half', () => {
+  test('flash in sync, starting with the lit half', () => {
     const { clock, shining } = bench(crossing(), 700);
     const halves = [0, 1, 2, 3].map((half) => {
       clock.run(5_700 + half * FLASH_HALF_MS + 10);
@@ -122,7 +122,7 @@ describe('bulbs that follow', () => {
     expect(halves).toEqual(['amber/red', '/', 'amber/red', '/']);
   });
 
-  test('of pedestrians show their clearance as a flashing green', () => {
+  test('show the pedestrian clearance interval as flashing green', () => {
     const { groups, ...rest } = crossing();
     const walking = groups.map((group) =>
       group.id === 'east' ? { ...group, kind: 'pedestrian' as const } : group,
@@ -138,7 +138,7 @@ describe('bulbs that follow', () => {
     expect(latch.read()).toBeUndefined();
   });
 
-  test('are left at red when the driver closes while they flash', () => {
+  test('are left red if the driver shuts down while they flash', () => {
     const { clock, output, shining } = bench();
     clock.run(5_600);
     output.close();
@@ -147,12 +147,18 @@ describe('bulbs that follow', () => {
   });
 });
 
-describe('bulbs that do not follow', () => {
+describe('with faulty bulbs', () => {
   test.each([
-    ['stuck on', 'north green', true, 17_000, 'north green shines though it is off'],
-    ['stuck off', 'north red', false, 3_000, 'north red is dark though it is on'],
-    ['a green that went out', 'north green', false, 10_000, 'north green is dark though it is on'],
-  ])('%s latch to flashing within half a second', (_, bulb, isOn, atMs, reason) => {
+    ['a bulb that is stuck on', 'north green', true, 17_000, 'north green is lit but switched off'],
+    ['a bulb that is stuck off', 'north red', false, 3_000, 'north red is dark but switched on'],
+    [
+      'a green bulb that burns out',
+      'north green',
+      false,
+      10_000,
+      'north green is dark but switched on',
+    ],
+  ])('%s latches the driver to flashing within half a second', (_, bulb, isOn, atMs, reason) => {
     const { clock, bulbs, send, latch, lamps } = bench();
     send({ north: green });
     clock.run(atMs);
@@ -163,17 +169,17 @@ describe('bulbs that do not follow', () => {
     expect(send({ north: green })).toBe(`latched to flashing: ${reason}`);
   });
 
-  test('and conflict with others latch for that reason', () => {
+  test('a bulb that causes a conflict latches the driver with the conflict as the cause', () => {
     const { clock, bulbs, send, latch, reports } = bench();
     send({ north: green });
     clock.run(10_000);
     bulbs.stick('east green', true);
     clock.run(10_500);
-    expect(latch.read()).toBe('sensed north green with east green');
-    expect(reports).toContain('while latched: east green shines though it is off');
+    expect(latch.read()).toBe('sensed conflicting lamps: north green with east green');
+    expect(reports).toContain('lamp fault while latched: east green is lit but switched off');
   });
 
-  test('for less time than relays need to switch are no fault', () => {
+  test('a mismatch shorter than the switching time of a relay is not a fault', () => {
     const { clock, bulbs, latch } = bench();
     clock.run(1_000);
     bulbs.stick('north green', true);
@@ -183,7 +189,7 @@ describe('bulbs that do not follow', () => {
     expect(latch.read()).toBeUndefined();
   });
 
-  test('because they cannot be switched latch at once, also at the start', () => {
+  test('a bulb that cannot be switched latches the driver immediately, even at start-up', () => {
     const running = bench();
     running.clock.run(1_000);
     running.bulbs.break('EIO: north');
@@ -204,29 +210,29 @@ describe('bulbs that do not follow', () => {
     expect(told).toEqual(['ENOSPC: east']);
   });
 
-  test('are reported once while the fault lasts, and again when it returns', () => {
+  test('a fault is reported once while it lasts, and again if it recurs', () => {
     const { clock, bulbs, reports } = bench();
     clock.run(1_000);
     bulbs.break('EIO');
     clock.run(20_000);
-    const told = () => reports.filter((message) => message.includes('EIO')).length;
-    expect(told()).toBe(1);
+    const countReports = () => reports.filter((message) => message.includes('EIO')).length;
+    expect(countReports()).toBe(1);
     bulbs.mend();
     clock.run(21_000);
     bulbs.break('EIO');
     clock.run(22_000);
-    expect(told()).toBe(2);
+    expect(countReports()).toBe(2);
   });
 });
 
 describe('an operator', () => {
-  test('cannot clear a latch while the fault lasts, and can when it is repaired', () => {
+  test('can clear a latch only after the fault is repaired', () => {
     const { clock, bulbs, latch, clear, lamps } = bench();
     clock.run(1_000);
     bulbs.stick('north green', true);
     clock.run(3_000);
-    const reason = 'north green shines though it is off';
-    expect(clear()).toEqual({ reason, refused: `still wrong: ${reason}` });
+    const reason = 'north green is lit but switched off';
+    expect(clear()).toEqual({ reason, refused: `the fault is still present: ${reason}` });
     expect(latch.read()).toBe(reason);
     bulbs.mend();
     clock.run(5_000);
@@ -238,16 +244,16 @@ describe('an operator', () => {
     expect(clear()).toEqual({});
   });
 
-  test('cannot clear it in the half of a flash in which a broken lamp would be dark anyway', () => {
+  test('cannot clear a latch during the dark half of a flash, when a broken bulb looks correct', () => {
     const { clock, bulbs, clear, output } = bench();
     clock.run(1_000);
     bulbs.stick('north red', false);
     clock.run(9_000);
-    const reason = 'north red is dark though it is on';
+    const reason = 'north red is dark but switched on';
     for (let step = 0; step < 20; step += 1) {
       clock.run(9_000 + step * 100);
       expect(output.fault()).toBe(reason);
-      expect(clear()).toHaveProperty('refused', `still wrong: ${reason}`);
+      expect(clear()).toHaveProperty('refused', `the fault is still present: ${reason}`);
     }
   });
 });

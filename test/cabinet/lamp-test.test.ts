@@ -1,4 +1,4 @@
-/** The lamp test: what it finds in bulbs that follow, and in bulbs that do not. */
+/** Tests the lamp test (`checkHardware`) with working and faulty bulbs. */
 import { expect, test } from 'vitest';
 import type { DriverClock } from '../../cabinet/alarm.ts';
 import type { Bulbs } from '../../cabinet/bulbs.ts';
@@ -14,7 +14,7 @@ const withWalk = {
   groups: groups.map((head, k): Group => (k === 0 ? { ...head, kind: 'pedestrian' } : head)),
 };
 
-/** Lets no real time pass. */
+/** Creates a clock whose timers fire without waiting for real time. */
 const hurried = (): DriverClock => {
   let nowMs = 0;
   return {
@@ -31,33 +31,33 @@ const faultsOf = (hardware: Hardware) => checkHardware(withWalk, hardware, hurri
 test.each([
   ['in memory', () => memoryHardware(withWalk)],
   ['in files', () => fileHardware(temporaryFolder(), withWalk)],
-])('our bulbs %s pass, and are left red', async (_, make) => {
+])('the built-in bulbs %s pass and are left red', async (_, make) => {
   const hardware = make();
   expect(await faultsOf(hardware)).toEqual([]);
   expect(Object.values(hardware.sense())).toEqual(groups.map(() => ['red']));
 });
 
-/** Bulbs with one fault. */
+/** Creates hardware whose sensed state is altered by `change`. */
 const faulty = (change: (shining: Bulbs) => Bulbs): Hardware => {
   const good = memoryHardware(withWalk);
   return { light: good.light, sense: () => change(good.sense()) };
 };
 
-test('a crossed, dark or stuck bulb is named, with the lamp that was requested', async () => {
+test('a miswired, dark or stuck bulb is reported together with the requested lamp state', async () => {
   const crossed = faulty(({ east = [], ...others }) => ({
     ...others,
     east: east.map((bulb) => (bulb === 'green' ? 'amber' : bulb)),
   }));
   expect(await faultsOf(crossed)).toEqual([
-    'east green: east amber shines though it is off, east green is dark though it is on',
+    'east green: east amber is lit but switched off, east green is dark but switched on',
   ]);
   const stuck = faulty(({ south = [], ...others }) => ({ ...others, south: [...south, 'green'] }));
   const found = await faultsOf(stuck);
-  expect(found[0]).toBe('all red: south green shines though it is off');
-  expect(found.at(-1)).toBe('all red again: south green shines though it is off');
+  expect(found[0]).toBe('all red: south green is lit but switched off');
+  expect(found.at(-1)).toBe('all red again: south green is lit but switched off');
 });
 
-test('a board that does not answer is reported, and nothing is thrown', async () => {
+test('an unresponsive board is reported as a fault instead of throwing', async () => {
   const broken: Hardware = {
     light: () => {
       throw new Error('EIO: no board');
@@ -67,7 +67,7 @@ test('a board that does not answer is reported, and nothing is thrown', async ()
   expect(await faultsOf(broken)).toContain('all red: EIO: no board');
 });
 
-test('bulbs that follow late, like relays, pass', async () => {
+test('bulbs that switch with a delay, as relays do, pass', async () => {
   const good = memoryHardware(withWalk);
   let looks = 0;
   const late: Hardware = {
@@ -83,7 +83,7 @@ test('bulbs that follow late, like relays, pass', async () => {
   expect(await faultsOf(late)).toEqual([]);
 });
 
-test('no two groups are ever lit at once, even where they do not conflict', async () => {
+test('two groups are never lit at the same time, even if they do not conflict', async () => {
   const seen: Bulbs[] = [];
   const good = memoryHardware(withWalk);
   await faultsOf({

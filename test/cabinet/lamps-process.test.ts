@@ -1,4 +1,4 @@
-/** The lamp driver as a process: its output, its signals, and how it ends. */
+/** Tests the lamp driver as a process: output, signal handling and shutdown. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ interface Line extends LampsSeen {
   readonly kind: string;
 }
 
-/** What a line says of north. */
+/** Returns the lamp state of north in a journal line. */
 const northOf = (line: Line | undefined): Lamp | undefined => {
   const { north } = line?.lamps ?? {};
   return north;
@@ -68,7 +68,7 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
   };
 };
 
-/** A node that requests one long green for north. */
+/** Connects as a node and requests one long green for north. */
 const askForGreen = (path: string) => {
   const now = () => performance.now();
   const client = connectLamps({
@@ -100,7 +100,7 @@ const askForGreen = (path: string) => {
   return client;
 };
 
-test('SIGTERM in the middle of green ends in red, through amber', async () => {
+test('SIGTERM during a green shows amber, then red, before the process exits', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];
@@ -111,7 +111,7 @@ test('SIGTERM in the middle of green ends in red, through amber', async () => {
   expect(await exit).toBe(0);
   expect(complaints()).toBe('');
   const seen = lines();
-  // On a slow host it may have begun to flash before the node connected.
+  // On a slow host, the driver may start flashing before the node connects.
   expect(seen.map(northOf).slice(-4)).toEqual(['red', 'green', 'amber', 'red']);
   expect(seen[0]).toEqual({
     t: expect.any(Number),
@@ -127,7 +127,7 @@ test('SIGTERM in the middle of green ends in red, through amber', async () => {
   expect(existsSync(socket)).toBe(false);
 });
 
-test('a second signal ends it at once', async () => {
+test('a second signal makes the process exit immediately', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, lines, shows, exit } = start([
@@ -146,7 +146,7 @@ test('a second signal ends it at once', async () => {
   expect(northOf(lines().at(-1))).toBe('amber');
 });
 
-test('the lamps go on when the reader of the output ends', async () => {
+test('the driver keeps running when the reader of its output closes the pipe', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, shows, exit } = start([
@@ -166,7 +166,7 @@ test('the lamps go on when the reader of the output ends', async () => {
   expect(await exit).toBe(0);
 });
 
-test('without nodes it ends by itself after `--linger`, at its default sockets', async () => {
+test('a driver on its default sockets exits after `--linger` if no node connects', async () => {
   const home = temporaryFolder();
   const args = [quickDistrictFile(home), '--linger', '0.3', '--json'];
   const { lines, exit } = start(args, { TMPDIR: home });
@@ -177,7 +177,7 @@ test('without nodes it ends by itself after `--linger`, at its default sockets',
   expect(northOf(lines().at(-1))).toBe('flashingRed');
 });
 
-test('a second driver of an intersection reports the first and ends', async () => {
+test('a second driver for the same intersection reports the first one and exits', async () => {
   const home = temporaryFolder();
   const args = [quickDistrictFile(home), 'crossing', '--json'];
   const first = start(args, { TMPDIR: home });
@@ -191,7 +191,7 @@ test('a second driver of an intersection reports the first and ends', async () =
   await third.shows('flashingAmber');
 });
 
-test('a second driver of the same bulbs ends, whatever its TMPDIR and their path, and names the first', {
+test('a second driver for the same bulbs reports the first one and exits, even with a different TMPDIR and path', {
   tags: 'long',
 }, async () => {
   const [home, elsewhere] = [temporaryFolder(), temporaryFolder()];
@@ -211,7 +211,7 @@ test('a second driver of the same bulbs ends, whatever its TMPDIR and their path
   await drive(join(elsewhere, 'wires'), elsewhere).shows('flashingAmber');
 });
 
-test('a driver that starts while the former one ends a green waits for its red', async () => {
+test('a driver that starts while the previous one is ending a green waits until the lamps are red', async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];
@@ -229,7 +229,7 @@ test('a driver that starts while the former one ends a green waits for its red',
   expect(judge.verdict().unsafe).toEqual([]);
 });
 
-test('a stored latch is still a latch', async () => {
+test('a driver starts latched if a latch file exists', async () => {
   const home = temporaryFolder();
   mkdirSync(join(home, 'latches'));
   writeFileSync(join(home, 'latches', 'crossing.latch'), 'north with east\n');
@@ -250,9 +250,13 @@ test('a stored latch is still a latch', async () => {
 });
 
 test.each([
-  ['an intersection that is not there', ['nowhere'], 'has no intersection nowhere'],
-  ['one socket for two intersections', ['--socket', '/tmp/x'], '--socket is for one intersection'],
-])('%s is the operator’s mistake', async (_, args, message) => {
+  ['an unknown intersection', ['nowhere'], 'has no intersection nowhere'],
+  [
+    'one socket for two intersections',
+    ['--socket', '/tmp/x'],
+    '--socket requires exactly one intersection',
+  ],
+])('%s is a usage error', async (_, args, message) => {
   const { exit, complaints } = start([quickDistrictFile(temporaryFolder()), ...args]);
   expect(await exit).toBe(2);
   expect(complaints()).toContain(message);

@@ -1,8 +1,10 @@
-/** Reads from what was lit how long each lamp lasted for certain. */
+/** Computes from recorded bulb changes how long each lamp state was certainly lit. */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Lit } from './crossing.ts';
 
-/** The uninterrupted times in which a group showed one of `lamps`: [from, until]. */
+/**
+ * Returns the uninterrupted intervals, as [from, until], in which `group` showed one of `lamps`.
+ */
 export const spells = (lit: readonly Lit[], group: string, lamps: readonly Lamp[]) => {
   const found: [number, number][] = [];
   let isOn = false;

@@ -1,15 +1,15 @@
 /**
- * A named pipe as the output of a process: its reader can pause, end and come back, as a terminal, a
- * pager or a log program does.
+ * A named pipe for the output of a process. Its reader can pause, close and reopen, like a
+ * terminal, a pager or a log collector.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 
 export class NamedPipe {
-  /** All that was read, by all readers. */
+  /** All text read so far, across all readers. */
   text = '';
-  /** For the process that writes. */
+  /** File descriptor of the write end, to pass to the child process. */
   readonly fd: number;
   readonly #path: string;
   #reader: Socket | undefined;
@@ -22,15 +22,16 @@ export class NamedPipe {
   }
 
   /**
-   * Call it when the process runs. Writes to the full pipe block from now on, even if the process had
-   * chosen otherwise: Node.js sets the mode of whatever a child inherits, for all who share it.
+   * Makes writes to a full pipe block, even if the child process has chosen non-blocking mode. Call
+   * it once the child is running. It works because Node.js sets the mode of every descriptor that a
+   * new child inherits, which affects all processes that share it.
    */
   share(): void {
     spawnSync('true', { stdio: ['ignore', this.fd, 'ignore'] });
     closeSync(this.fd);
   }
 
-  /** Takes all room, and returns how many bytes that were. */
+  /** Fills the pipe's buffer and returns the number of bytes written. */
   fill(): number {
     const fd = openSync(this.#path, constants.O_WRONLY | constants.O_NONBLOCK);
     let bytes = 0;

@@ -1,11 +1,11 @@
-/** Flashing and dark lamps by order: how the driver gets there from any state, and back. */
+/** Tests how the driver enters and leaves operator overrides for flashing and dark lamps. */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { bench, crossing, type Short, sharedCrossing } from './crossing.ts';
 
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
-/** As in countries where all vehicles see amber: nothing is described of flashing. */
+/** Removes all `flash` settings, as in countries where every vehicle signal flashes amber. */
 const undescribed = (intersection = crossing()): Intersection => ({
   ...intersection,
   groups: intersection.groups.map(({ flash: _, ...group }) =>
@@ -13,8 +13,8 @@ const undescribed = (intersection = crossing()): Intersection => ({
   ),
 });
 
-describe('yellow flash by order', () => {
-  test('begins when the present green has had its minimum, amber and clearance', () => {
+describe('a flash override', () => {
+  test('starts after the current green has completed its minimum, amber and red clearance', () => {
     const { clock, send, order, story, judge } = bench({ intersection: undescribed() });
     send({ north: green });
     clock.run(7_000);
@@ -26,7 +26,7 @@ describe('yellow flash by order', () => {
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('shows what the description says of flashing', () => {
+  test('shows the `flash` setting of each group', () => {
     const { clock, order, story } = bench();
     order('amber', 100);
     clock.run(60_000);
@@ -34,7 +34,7 @@ describe('yellow flash by order', () => {
     expect(story('east')).toBe('red 0, flashingRed 5');
   });
 
-  test('ends with the next sequence, through the steady red of a start-up', () => {
+  test('ends with the next sequence, after a steady start-up red', () => {
     const { clock, send, order, story, judge } = bench({ intersection: undescribed() });
     order('amber', 100);
     clock.run(50_000);
@@ -44,7 +44,7 @@ describe('yellow flash by order', () => {
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('outlasts its node to the stated instant, and is put off by the next line', () => {
+  test('lasts until its expiry time without the node, and is extended by the next command', () => {
     const { clock, order, story } = bench({ intersection: undescribed() });
     order('dark', 60);
     clock.run(50_000);
@@ -53,7 +53,7 @@ describe('yellow flash by order', () => {
     expect(story('north')).toBe('red 0, dark 5, flashingRed 90');
   });
 
-  test('gives way to a latch', () => {
+  test('is superseded by a latch', () => {
     const { driver, clock, order, story } = bench({ intersection: undescribed() });
     order('amber', 100);
     clock.run(20_000);
@@ -62,7 +62,7 @@ describe('yellow flash by order', () => {
     expect(order('amber', 100)).toBe('latched to flashing: a bulb is stuck');
   });
 
-  test('is dropped when the host was suspended, because it may be over', () => {
+  test('is discarded after a host suspension, because it may have expired', () => {
     const { driver, clock, order, story } = bench({ intersection: undescribed() });
     order('amber', 100);
     clock.run(20_000);
@@ -71,15 +71,19 @@ describe('yellow flash by order', () => {
   });
 
   test.each([
-    ['that is over', 1, 'all of it is past (now 2000 ms)'],
-    ['that reaches too far', 400, 'ends 400000 ms, more than 300000 ms after now (2000 ms)'],
-  ])('%s is refused', (_, untilS, refusal) => {
+    ['that has expired', 1, 'the whole override is in the past (now 2000 ms)'],
+    [
+      'that ends too far in the future',
+      400,
+      'ends at 400000 ms, more than 300000 ms after the current time (2000 ms)',
+    ],
+  ])('%s is rejected', (_, untilS, refusal) => {
     const { clock, order } = bench();
     clock.run(2_000);
     expect(order('amber', untilS)).toBe(refusal);
   });
 
-  test('of one node does not end the green of another', () => {
+  test('from one node does not end the green of another node', () => {
     const { clock, send, order, story } = bench({ intersection: sharedCrossing() });
     send({ east: green }, ['east']);
     clock.run(7_000);
@@ -90,7 +94,7 @@ describe('yellow flash by order', () => {
   });
 });
 
-test('without an order, amber across amber is unsafe', () => {
+test('without an override, flashing amber on conflicting groups is a violation', () => {
   const { driver, judge } = bench({ intersection: undescribed() });
   const lamps = { ...driver.lamps(), north: 'flashingAmber', east: 'flashingAmber' } as const;
   judge.see({ t: 9_000, intersection: 'crossing', lamps });

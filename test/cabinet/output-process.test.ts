@@ -1,6 +1,6 @@
 /**
- * Nothing that reads, shows or stores the output of a lamp driver or a node can stop it: no reader
- * that pauses or ends, and no end of its I/O process.
+ * Tests that output never blocks or stops a lamp driver or a node, even if the reader pauses or
+ * exits, or the I/O process dies.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,7 +12,7 @@ import { NamedPipe } from './named-pipe.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, program, SOON, send, startLamps } from './start-lamps.ts';
 
-/** More than a pipe and all sockets between hold. */
+/** More lines than the pipe and all intermediate sockets can buffer. */
 const MANY = 4_000;
 
 const linesIn = (text: string) => {
@@ -22,7 +22,7 @@ const linesIn = (text: string) => {
 };
 const refusalsIn = (text: string) => linesIn(text).filter(({ kind }) => kind === 'refused').length;
 
-test('a reader that pauses holds nothing up, and misses nothing', async () => {
+test('a paused reader does not block the driver and loses no lines', async () => {
   const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
   const { driver, socket, exit } = startLamps({ stdio: ['ignore', pipe.fd, pipe.fd] });
   await send(socket, 1);
@@ -36,7 +36,7 @@ test('a reader that pauses holds nothing up, and misses nothing', async () => {
   expect(await exit).toBe(0);
 });
 
-test('a reader that ends is no crash, and the next one gets whole lines', {
+test('the driver survives a reader that exits, and the next reader receives complete lines', {
   tags: 'long',
 }, async () => {
   const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
@@ -55,7 +55,7 @@ test('a reader that ends is no crash, and the next one gets whole lines', {
   expect(readdirSync(latch)).toEqual([]);
 });
 
-test('an I/O process that is killed is replaced, and what may be missing is said', {
+test('a killed I/O process is replaced, and the possible loss of lines is reported', {
   tags: 'long',
 }, async () => {
   const { driver, socket } = startLamps({ stdio: ['ignore', 'pipe', 'inherit'] });
@@ -66,11 +66,11 @@ test('an I/O process that is killed is replaced, and what may be missing is said
   await send(socket, 1);
   await vi.waitFor(() => expect(refusalsIn(text)).toBe(1), SOON);
   const [io] = childrenOf(driver);
-  if (io === undefined) throw new Error('there is no I/O process');
+  if (io === undefined) throw new Error('the driver has no I/O process');
   process.kill(io, 'SIGKILL');
   await vi.waitFor(async () => {
     await send(socket, 1);
-    expect(text).toContain('some lines of this journal are missing');
+    expect(text).toContain('some lines of this journal were dropped');
   }, SOON);
   expect(childrenOf(driver)).not.toContain(io);
 });
@@ -79,7 +79,7 @@ test.each([
   ['SIGTERM', 0, []],
   ['a crash', 4, crashAfter('latecomer')],
 ])(
-  'after %s its exit code comes soon, though nobody reads',
+  'after %s, the driver exits promptly with the right code even if its output is not read',
   { tags: 'long' },
   async (how, code, flags) => {
     const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
@@ -94,7 +94,7 @@ test.each([
   },
 );
 
-/** A lamp driver as somebody writes it with the library. */
+/** Returns the source of a custom lamp driver that uses the library. */
 const ownDriver = (folder: string) => `
   import { printLine, readDistrict, runLamps } from '${new URL('../../dist/index.js', import.meta.url)}';
   const district = readDistrict('${quickDistrictFile(folder)}');
@@ -108,7 +108,7 @@ const ownDriver = (folder: string) => `
   process.once('SIGTERM', () => void lamps.end());
 `;
 
-test('a driver of your own goes on though nobody reads, and misses nothing', async () => {
+test('a custom driver keeps running and loses no lines while its output is not read', async () => {
   const home = temporaryFolder();
   const pipe = new NamedPipe(join(home, 'pipe'));
   const flags = ['--input-type=module', '-e', ownDriver(home)];
@@ -125,7 +125,7 @@ test('a driver of your own goes on though nobody reads, and misses nothing', asy
   expect(await exit).toEqual([0, null]);
 });
 
-test('a node goes on though nobody reads', { tags: 'long' }, async () => {
+test('a node keeps running while its output is not read', { tags: 'long' }, async () => {
   const home = temporaryFolder();
   const pipe = new NamedPipe(join(home, 'pipe'));
   const lamps = createServer().listen(join(home, 's'));
@@ -138,7 +138,7 @@ test('a node goes on though nobody reads', { tags: 'long' }, async () => {
   await once(client, 'data');
   pipe.share();
   pipe.pause();
-  // The paused reader still takes a little.
+  // The paused reader still consumes a few bytes.
   await vi.waitFor(() => expect(pipe.fill()).toBe(0), SOON);
   node.kill('SIGTERM');
   expect(await exit).toEqual([0, null]);

@@ -1,21 +1,24 @@
 /**
- * Shows what the lamp driver does with a protected turn that becomes permissive while the oncoming
- * traffic starts. Nodes before this rule send such sequences.
+ * Tests how the lamp driver handles a protected turn that becomes permissive as oncoming traffic
+ * starts. Older nodes send such sequences without an amber in between.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { bench, crossing, type Short, timelines } from './crossing.ts';
 
-/** North with the protected left turn from second 6 to 16, then south as well, which it yields to. */
+/**
+ * North and the protected left turn are green from second 6 to 16. Then south turns green too, and
+ * the turn yields to it.
+ */
 const turn = (untilS: number): Record<string, Short> => ({
   north: ['red', 6, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
   left: ['red', 6, 'green', 16, 'greenPermissive', untilS, 'amber', untilS + 3, 'red', untilS + 8],
   south: ['red', 16, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
 });
 
-describe('a protected turn that is to become permissive as the oncoming traffic starts', () => {
-  test('shows amber and red first, and the traffic waits until the junction is clear', () => {
+describe('when a protected turn is to become permissive as oncoming traffic starts, the driver', () => {
+  test('inserts amber and red, and holds oncoming traffic until the intersection is clear', () => {
     const { clock, send, story, judge, latch, reports } = bench();
     expect(send(turn(40))).toBeUndefined();
     clock.run(60_000);
@@ -28,7 +31,7 @@ describe('a protected turn that is to become permissive as the oncoming traffic 
     expect([latch.read(), reports]).toEqual([undefined, []]);
   });
 
-  test('delays a green that has little more than its minimum, and skips none', () => {
+  test('delays a green that is barely longer than its minimum instead of skipping it', () => {
     const { clock, send, story, judge } = bench();
     expect(send(turn(21.2))).toBeUndefined();
     clock.run(60_000);
@@ -36,7 +39,7 @@ describe('a protected turn that is to become permissive as the oncoming traffic 
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('accepts what the node sends on meanwhile as if the turn had gone on', () => {
+  test('accepts further sequences that assume that the turn was not interrupted', () => {
     const { clock, send, story, judge } = bench();
     send(turn(30));
     for (const second of [17, 18, 19, 20, 21, 22, 25]) {
@@ -58,7 +61,7 @@ describe('a protected turn that is to become permissive as the oncoming traffic 
     expect(judge.verdict().unsafe).toEqual([]);
   });
 
-  test('goes on without amber where nothing starts that it then yields to', () => {
+  test('inserts no amber if no movement starts that the turn must yield to', () => {
     const { clock, send, story, judge } = bench();
     const { north, left } = turn(40) as Record<'north' | 'left', Short>;
     send({ north, left });
@@ -70,7 +73,7 @@ describe('a protected turn that is to become permissive as the oncoming traffic 
   });
 });
 
-test('traffic that a turn yields to waits for those whom it let in under protection', () => {
+test('oncoming traffic waits for vehicles that entered during the protected turn', () => {
   const { clock, driver, send, story, judge } = bench();
   send({ left: ['red', 6, 'green', 16, 'greenPermissive', 40, 'amber', 43, 'red', 48] });
   clock.run(17_000);
@@ -87,10 +90,10 @@ test('traffic that a turn yields to waits for those whom it let in under protect
 });
 
 /**
- * Cycles of an earlier node: the turn protected, then permissive with the oncoming traffic, then
- * the side road, each for its minimum of 5 s and 200 ms.
+ * Simulates the cycle of an older node: the protected turn, then the permissive turn with oncoming
+ * traffic, then the side road. Each stage lasts its minimum of 5 s plus 200 ms.
  */
-test('a node that knows nothing of the amber serves every group, cycle after cycle', () => {
+test('a node that is unaware of the inserted amber still serves every group over many cycles', () => {
   const intersection = crossing();
   const { clock, driver, story, judge, latch } = bench({ intersection });
   const stages: Record<string, Lamp>[] = [
@@ -127,7 +130,7 @@ test('a node that knows nothing of the amber serves every group, cycle after cyc
   expect(refusals.filter((one) => one !== undefined)).toEqual([]);
   for (const group of ['north', 'south', 'left', 'east']) {
     expect(story(group)).not.toContain('flashing');
-    // Where every stage has little more than its minimum, a green may be skipped now and then.
+    // If every stage is barely longer than its minimum, a green may occasionally be skipped.
     expect(story(group).match(/green(Permissive)? /g)?.length).toBeGreaterThan(12);
   }
 });

@@ -1,4 +1,4 @@
-/** A district whose lamps change within fractions of a second, for tests in real time. */
+/** A district with sub-second signal timings, for tests that run in real time. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,17 +19,17 @@ const quick = (intersection: Intersection): Intersection => ({
 export const quickCrossing = (): Intersection => quick(crossing());
 export const quickSharedCrossing = (): Intersection => quick(sharedCrossing());
 
-/** Start-up red of these crossings. */
+/** Duration of start-up red at the quick intersections. */
 export const START_UP_MS = 400;
 
-/** A folder that is removed after the test. */
+/** Creates a temporary directory that is removed after the test. */
 export const temporaryFolder = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'gw-cabinet-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 };
 
-/** Writes a district file with the quick crossing and a second one, and returns its path. */
+/** Writes a district file with the quick intersection and a shared one, and returns its path. */
 export const quickDistrictFile = (folder: string): string => {
   const district: DistrictFile = {
     name: 'quick',

@@ -1,12 +1,12 @@
-/** Tables of what a lamp driver rejects, with the reason that it gives: group, lamps, instants. */
+/** Tests which sequences a lamp driver rejects. Each reason states the group, lamps and times. */
 import { describe, expect, test } from 'vitest';
 import { bench, type Short, timelines } from './crossing.ts';
 
-/** A green from second 6 to 16 and what follows it. */
+/** A green from second 6 to 16, followed by amber and red clearance. */
 const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
-describe('rejected', () => {
-  const late = 'too late: not after 5000 ms, now 7000 ms';
+describe('sequence validation', () => {
+  const late = 'the command arrived too late: deadline 5000 ms, now 7000 ms';
   const sequence = (shorts: Record<string, Short>, rest: object = {}) => ({
     incarnation: 1,
     counter: 9,
@@ -16,55 +16,80 @@ describe('rejected', () => {
   });
   test.each([
     [
-      'a sequence numbered lower',
+      'a sequence with a lower counter',
       { north: green },
       { counter: 0 },
-      'n1 said 1.0, not later than 1.1',
+      'stale command from n1: 1.0 is not newer than 1.1',
     ],
-    ['the same number again', { north: green }, { counter: 1 }, 'n1 said 1.1, not later than 1.1'],
-    ['a former life', { north: green }, { incarnation: 0 }, 'n1 said 0.9, not later than 1.1'],
-    ['a sequence after its not-after', { north: green }, { notAfterMs: 5_000 }, late],
-    ['one that is past', { north: ['red', 6] }, {}, 'all of it is past (now 7000 ms)'],
-    ['one without red at its end', { north: ['green', 20] }, {}, 'north: does not end in red'],
     [
-      'one that reaches too far',
+      'a sequence with a repeated counter',
+      { north: green },
+      { counter: 1 },
+      'stale command from n1: 1.1 is not newer than 1.1',
+    ],
+    [
+      'a sequence from an older incarnation',
+      { north: green },
+      { incarnation: 0 },
+      'stale command from n1: 0.9 is not newer than 1.1',
+    ],
+    ['a sequence that arrives after its deadline', { north: green }, { notAfterMs: 5_000 }, late],
+    [
+      'a sequence that is entirely in the past',
+      { north: ['red', 6] },
+      {},
+      'the whole sequence is in the past (now 7000 ms)',
+    ],
+    [
+      'a sequence that does not end in red',
+      { north: ['green', 20] },
+      {},
+      'north: the timeline does not end in red',
+    ],
+    [
+      'a sequence that ends too far in the future',
       { north: ['red', 400] },
       {},
-      'north: ends 400000 ms, more than 300000 ms after now (7000 ms)',
+      'north: ends at 400000 ms, more than 300000 ms after the current time (7000 ms)',
     ],
-    ['an endless one', { north: ['red', Number.NaN] }, {}, 'north: red until NaN'],
     [
-      'one that goes back',
+      'a sequence with an invalid end time',
+      { north: ['red', Number.NaN] },
+      {},
+      'north: red has an invalid end time: NaN',
+    ],
+    [
+      'a sequence whose end times decrease',
       { north: ['red', 20, 'red', 15] },
       {},
-      'north: red until 15000 ms follows what ends 20000 ms',
+      'north: red ends at 15000 ms, before the previous step ends at 20000 ms',
     ],
     [
-      'flashing, which is the driver’s own',
+      'a sequence that contains flashing',
       { north: ['flashingAmber', 20, 'red', 30] },
       {},
-      'north: flashingAmber is not for a sequence',
+      'north: flashingAmber is not allowed in a sequence',
     ],
     [
-      'green without amber',
+      'a green without amber',
       { north: ['green', 16, 'red', 30] },
       {},
       'north: red from 16000 ms to 30000 ms cannot follow green from 7000 ms to 16000 ms',
     ],
     [
-      'short amber',
+      'a short amber',
       { north: ['green', 16, 'amber', 18, 'red', 30] },
       {},
-      'north: amber from 16000 ms to 18000 ms is less than its 3000 ms',
+      'north: amber from 16000 ms to 18000 ms is shorter than the required 3000 ms',
     ],
     [
-      'a short green to come',
+      'a future green that is shorter than its minimum',
       { north: ['red', 10, 'green', 14, 'amber', 17, 'red', 30] },
       {},
-      'north: green from 10000 ms to 14000 ms is less than its minimum of 5000 ms',
+      'north: green from 10000 ms to 14000 ms is shorter than the minimum of 5000 ms',
     ],
     [
-      'conflicting greens',
+      'a pair of conflicting greens',
       {
         north: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         east: ['red', 19, 'green', 29, 'amber', 32, 'red', 33],
@@ -73,16 +98,16 @@ describe('rejected', () => {
       'east: green from 19000 ms to 29000 ms conflicts with north: green from 10000 ms to 20000 ms',
     ],
     [
-      'conflicting green within red clearance',
+      'a conflicting green during the red clearance',
       {
         north: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         east: ['red', 24, 'green', 30, 'amber', 33, 'red', 33],
       },
       {},
-      'east: green from 24000 ms to 30000 ms comes within the red clearance of north, which ends 25000 ms',
+      'east: green from 24000 ms to 30000 ms overlaps the red clearance of north, which ends at 25000 ms',
     ],
     [
-      'a protected turn against those it yields to',
+      'a protected turn against oncoming traffic',
       {
         south: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         left: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
@@ -90,12 +115,17 @@ describe('rejected', () => {
       {},
       'left: green from 10000 ms to 20000 ms conflicts with south: green from 10000 ms to 20000 ms',
     ],
-    ['groups nobody described', {}, { timelines: { west: [] } }, 'no group west'],
     [
-      'a sequence that leaves a group out',
+      'a sequence for an unknown group',
+      {},
+      { timelines: { west: [] } },
+      'unknown signal group west',
+    ],
+    [
+      'a sequence that omits a group',
       {},
       { timelines: { north: [] } },
-      'south: no timeline, but n1 commands it too',
+      'south: timeline is missing, although n1 commands this signal group',
     ],
   ] as const)('%s is rejected', (_, shorts, rest, reason) => {
     const { clock, driver, send, story } = bench();
@@ -106,7 +136,7 @@ describe('rejected', () => {
     expect(story('north')).toBe('red 0');
   });
 
-  test('a sequence that cuts a running green short is rejected, and the green goes on', () => {
+  test('a sequence that cuts the current green short is rejected, and the green continues', () => {
     const { clock, send, story } = bench();
     send({ north: green });
     clock.run(15_000);
@@ -117,12 +147,14 @@ describe('rejected', () => {
     expect(story('north')).toBe('red 0, green 6, amber 16');
   });
 
-  test('nothing more is accepted from a node that has left; its accepted sequence runs to its end', () => {
+  test('after a node has left, its sequences are rejected and its last accepted sequence completes', () => {
     const { clock, driver, send, story } = bench();
     send({ north: green });
     clock.run(10_000);
     driver.leave('n1', 1);
-    expect(send({ north: green })).toBe('n1 said 1.2, not later than its leave in 1');
+    expect(send({ north: green })).toBe(
+      'stale command from n1: 1.2 is not newer than the leave message of incarnation 1',
+    );
     clock.run(30_000);
     expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
     expect(

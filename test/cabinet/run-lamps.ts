@@ -1,4 +1,4 @@
-/** Runs `greenwave lamps` alone, like the main program. */
+/** Runs the `greenwave lamps` command on its own, reporting errors as the main program does. */
 import { lampsCommand } from '../../cli/commands/lamps.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A minimal node as a process: every tenth of a second it requests more green for north, and prints
- * the driver's answers. Until it hears otherwise it believes that it is in command.
+ * A minimal node process. Every 100 ms it requests a longer green for north and prints the driver's
+ * responses. It never checks whether it has been superseded.
  */
 import { connectLamps } from '../../cabinet/client.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Runs the lamp driver with every combination of late timers and slow bulbs, and with deliberate
- * faults, each of which this search must detect. The sequences are those of an earlier node: a turn
- * that is protected, and then yields to the traffic that starts.
+ * Runs the lamp driver with every combination of late timers and slow bulbs, then repeats the
+ * search with injected bugs, each of which it must detect. The sequences are those of an older
+ * node: a protected turn becomes permissive and yields to oncoming traffic that starts.
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';
@@ -15,13 +15,17 @@ import {
 import { bench, type Short } from './crossing.ts';
 import { shortest, spells } from './lit-spells.ts';
 
-/** The first choices are tried in every combination. Later ones repeat them. */
+/**
+ * Number of slow-or-fast choices that are tried in every combination. Later choices repeat them.
+ */
 const CHOICES = 9;
 const SLOW_MS = 240;
 
 type Create = typeof Drivers.createDriver;
 
-/** What is wrong with one combination; undefined when nothing is. */
+/**
+ * Runs one combination of choices and returns its first violation, or undefined if there is none.
+ */
 const wrongWith = (create: Create, choices: number): string | undefined => {
   let made = 0;
   const isSlow = () => ((choices >> (made++ % CHOICES)) & 1) === 1;
@@ -42,7 +46,7 @@ const wrongWith = (create: Create, choices: number): string | undefined => {
     left: ['red', 6, 'green', 11.2, 'greenPermissive', ...end(25)],
   });
   run(12_000);
-  // The oncoming traffic starts a little later than the turn has become permissive.
+  // Oncoming traffic starts shortly after the turn becomes permissive.
   say({
     north: ['green', ...end(25)],
     left: ['greenPermissive', ...end(25)],
@@ -81,14 +85,14 @@ afterAll(() => {
   for (const copy of copies) copy.remove();
 });
 
-test('with every combination of late timers and slow bulbs, all that is lit lasts long enough', async () => {
+test('every green and amber lasts its minimum with any combination of late timers and slow bulbs', async () => {
   expect(await search(original)).toBeUndefined();
 });
 
-describe('a driver in which', () => {
+describe('the search detects a driver in which', () => {
   test.each<[string, Sabotage, RegExp]>([
     [
-      'the time of a lamp counts from before its bulbs were switched',
+      'a lamp’s duration is measured from before its bulbs were switched',
       {
         file: 'cabinet/driver.ts',
         replace: 'this.#heads.lit(nowMs, readClock(this.#clock));',
@@ -97,7 +101,7 @@ describe('a driver in which', () => {
       /was lit for/,
     ],
     [
-      'a green that was lit late ends on time',
+      'a green that was lit late is not extended',
       {
         file: 'cabinet/heads.ts',
         replace: 'if (nowMs < head.heldUntilMs) return;',
@@ -106,15 +110,15 @@ describe('a driver in which', () => {
       /green was lit for/,
     ],
     [
-      'a protected green yields as soon as it is permissive',
+      'a protected green counts as yielding as soon as it becomes permissive',
       {
         file: 'cabinet/heads.ts',
         replace: "claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;",
         by: 'nowMs < 0 * insideUntilMs ? claim : claim;',
       },
-      /turned permissive without amber/,
+      /became permissive without amber/,
     ],
-  ])('%s is detected', async (_, sabotage, found) => {
+  ])('%s', async (_, sabotage, found) => {
     const copy = copyOf(sabotage);
     copies.push(copy);
     expect(await search(copy)).toMatch(found);

@@ -1,6 +1,6 @@
 /**
- * A supervisor starts a second copy of a node beside a stopped one. The stopped process still has a
- * sequence to send and believes its old state; none of that may light a lamp.
+ * A supervisor starts a second instance of a node while the first is stopped. When the first
+ * process resumes, it has stale state and sends further sequences, none of which may light a lamp.
  */
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -66,7 +66,7 @@ const startNode = (path: string, incarnation: number) => {
   return { child, says, said: () => out };
 };
 
-/** The later incarnation: it wants north to be red as soon as its minimum is over. */
+/** Connects as the newer incarnation and requests red for north right after its minimum green. */
 const endNorth = (path: string) => {
   const answers: string[] = [];
   const now = () => performance.now();
@@ -99,7 +99,7 @@ const endNorth = (path: string) => {
   return answers;
 };
 
-test('a stopped process that continues lights nothing once its successor has sent a command', async () => {
+test('a resumed process cannot change the lamps once its successor has sent a command', async () => {
   const path = join(temporaryFolder(), 's');
   const { judge, north } = await openAt(path);
   const former = startNode(path, 1);
@@ -110,7 +110,9 @@ test('a stopped process that continues lights nothing once its successor has sen
   await vi.waitFor(() => expect(north.at(-1)).toBe('red'), 10_000);
   const changes = north.length;
   former.child.kill('SIGCONT');
-  await former.says(/\n\d+ n1 said 1\.\d+, not later than 2\.1\n(.*\n)*\d+ n1 said 1\.\d+/);
+  await former.says(
+    /\n\d+ stale command from n1: 1\.\d+ is not newer than 2\.1\n(.*\n)*\d+ stale command from n1: 1\.\d+/,
+  );
   expect(north).toHaveLength(changes);
   expect(north.slice(-3)).toEqual(['green', 'amber', 'red']);
   expect(judge.verdict().unsafe).toEqual([]);

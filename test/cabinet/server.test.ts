@@ -1,6 +1,6 @@
 /**
- * The lamp drivers' socket in real time: who may connect, what clients receive, and what malformed
- * input does.
+ * Tests the lamp driver's socket server in real time: which clients may connect, which lines they
+ * receive, and how malformed input is handled.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
@@ -39,7 +39,7 @@ const openAt = async (door: Door, reports: Report[] = [], more: Partial<CabinetO
   return cabinet;
 };
 
-/** A client that speaks any protocol. */
+/** Connects a raw client that can send arbitrary lines. */
 const caller = (door: Door) => {
   const heard: LineFromDriver[] = [];
   const socket: Socket = connect(door);
@@ -76,7 +76,7 @@ const sequence = (groups: readonly string[], rest: object = {}) => ({
   ...rest,
 });
 
-test('a node that enters receives the digest of the description, the time and the lamps', async () => {
+test('a node that registers receives the intersection digest, the time and the lamp states', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const cabinet = await openAt(door);
   const { heard, say, hears } = caller(door);
@@ -92,7 +92,7 @@ test('a node that enters receives the digest of the description, the time and th
   expect(answer?.nowMs).toBeLessThanOrEqual(hostClock.now());
 });
 
-test('every change of the lamps is reported', async () => {
+test('every lamp change is reported', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const { say, hears } = caller(door);
@@ -101,28 +101,34 @@ test('every change of the lamps is reported', async () => {
   await hears({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'flashingRed' }) });
 });
 
-test('a node commands only its own groups, after entering, and in the incarnation that entered', async () => {
+test('a node can command only its own groups, after registering, and as the registered incarnation', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   await openAt(door, reports);
   const { say, hears } = caller(door);
   say(sequence(['east']));
-  await hears({ type: 'lamps.answer', refused: 'enter first' });
+  await hears({ type: 'lamps.answer', refused: 'not registered: send lamps.enter first' });
   say({ ...enter, node: 'n9' });
   await hears({ type: 'lamps.refused', reason: 'n9 does not serve crossing' });
   say({ ...enter, intersection: 'elsewhere' });
-  await hears({ type: 'lamps.refused', reason: 'no intersection elsewhere here' });
+  await hears({
+    type: 'lamps.refused',
+    reason: 'this driver does not serve intersection elsewhere',
+  });
   say(enter);
   say(sequence(['north', 'south', 'left'], { counter: 2 }));
   await hears({ counter: 2, refused: 'north is not commanded by n2' });
   say(sequence(['east'], { counter: 3, incarnation: 4 }));
-  await hears({ counter: 3, refused: 'entered as 3' });
+  await hears({ counter: 3, refused: 'the connection is registered as incarnation 3' });
   say(sequence(['east'], { counter: 4 }));
   await hears({ type: 'lamps.answer', intersection: 'crossing', incarnation: 3, counter: 4 });
   say({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
   say(enter);
   say(sequence(['east'], { counter: 5 }));
-  await hears({ counter: 5, refused: 'n2 said 3.5, not later than its leave in 3' });
+  await hears({
+    counter: 5,
+    refused: 'stale command from n2: 3.5 is not newer than the leave message of incarnation 3',
+  });
   expect(reports.map(({ kind }) => kind)).toContain('refused');
 });
 
@@ -134,7 +140,7 @@ const latchedDoor = async (operators?: Operators) => {
   return { door, cabinet, driver, reports, lamps: () => driver?.lamps() };
 };
 
-test('an operator clears a latch and receives its reason; clearing twice does no harm', async () => {
+test('an operator can clear a latch and receives its cause; clearing is idempotent', async () => {
   const { door, driver, lamps, reports } = await latchedDoor();
   const { say, heard, hears } = caller(door);
   const clear = { type: 'lamps.clear', intersection: 'crossing' };
@@ -146,7 +152,10 @@ test('an operator clears a latch and receives its reason; clearing twice does no
   await vi.waitFor(() => expect(heard).toHaveLength(2));
   expect(heard[1]).toEqual({ type: 'lamps.cleared', intersection: 'crossing' });
   say({ ...clear, intersection: 'elsewhere' });
-  await hears({ type: 'lamps.refused', reason: 'no intersection elsewhere here' });
+  await hears({
+    type: 'lamps.refused',
+    reason: 'this driver does not serve intersection elsewhere',
+  });
   expect(reports.map(({ message }) => message)).toContain('an operator cleared the latch: a relay');
 });
 
@@ -156,11 +165,11 @@ test('a node cannot clear a latch', async () => {
   driver?.fail('a relay');
   say(enter);
   say({ type: 'lamps.clear', intersection: 'crossing' });
-  await hears({ type: 'lamps.cleared', refused: 'an operator clears a latch, no node' });
+  await hears({ type: 'lamps.cleared', refused: 'only an operator can clear a latch, not a node' });
   expect(lamps()).toMatchObject({ east: 'flashingRed' });
 });
 
-test('where operators have a key, nobody else can clear a latch, and no signature works twice', async () => {
+test('if an operator key is configured, clearing a latch requires it and signatures cannot be replayed', async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const district = [{ secret: new Uint8Array(32), isSealing: true }];
   const ofNodes = new Keyring('town', { district, operatorPublic: publicKey });
@@ -169,7 +178,7 @@ test('where operators have a key, nobody else can clear a latch, and no signatur
   driver?.fail('a relay');
   const { say, heard, hears } = caller(door);
   const clear = { type: 'lamps.clear', intersection: 'crossing' };
-  const refused = 'this takes the operator’s key';
+  const refused = 'clearing a latch requires the operator key';
   const nonce = async () => {
     const before = heard.length;
     say(clear);
@@ -186,7 +195,7 @@ test('where operators have a key, nobody else can clear a latch, and no signatur
   const operator = new Keyring('town', both);
   const word = clearWord('crossing', await nonce());
   await isRefused('');
-  // Each nonce is valid once.
+  // Each nonce is valid for one attempt.
   await isRefused(operator.signed(word));
   await isRefused(operator.signed(clearWord('crossing', 'a'.repeat(22))));
   await isRefused(operator.signed(clearWord('elsewhere', await nonce())));
@@ -199,18 +208,18 @@ test('where operators have a key, nobody else can clear a latch, and no signatur
   await isRefused(proof);
 });
 
-test('after a suspension of the host all clients are disconnected, their earlier lines are ignored, and they may enter again', async () => {
+test('a host suspension disconnects all clients and discards their pending lines; they can register again', async () => {
   const { door, cabinet, reports } = await latchedDoor();
   const before = caller(door);
   before.say(enter);
   await vi.waitFor(() => expect(cabinet.entered()).toBe(1));
-  // The line waits in the pipe: nobody has read it yet.
+  // The line stays in the socket buffer, because the driver has not read it yet.
   before.say(sequence(['east']));
   cabinet.suspended(60_000);
   await vi.waitFor(() => expect(before.socket.closed).toBe(true));
   expect(before.heard.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
   expect(reports.map(({ message }) => message)).toEqual([
-    'slept with its host for 60000 ms; dropped every sequence',
+    'the host was suspended for 60000 ms; discarded all sequences',
   ]);
   const after = caller(door);
   after.say(enter);
@@ -219,7 +228,7 @@ test('after a suspension of the host all clients are disconnected, their earlier
   expect(after.heard.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
 });
 
-test('a line in hand is ignored when reading the clock reveals that the host was suspended', async () => {
+test('the line being processed is discarded if reading the clock reveals a host suspension', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   let isAsleep = false;
@@ -238,7 +247,7 @@ test('a line in hand is ignored when reading the clock reveals that the host was
   say(sequence(['east']));
   await vi.waitFor(() => expect(socket.closed).toBe(true));
   expect(heard.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
-  // Had it been accepted, its counter could not be used again.
+  // If the sequence had been accepted, its counter could not be reused.
   const again = caller(door);
   again.say(enter);
   again.say(sequence(['east']));
@@ -247,7 +256,7 @@ test('a line in hand is ignored when reading the clock reveals that the host was
   expect(reports).toHaveLength(1);
 });
 
-test('a later incarnation fences off the earlier one, wherever its lines still are; what the earlier one lit remains', async () => {
+test('a newer incarnation fences off the older one on any connection, but accepted sequences stay valid', async () => {
   const { door, reports } = await latchedDoor();
   const [former, later] = [caller(door), caller(door)];
   former.say(enter);
@@ -255,23 +264,22 @@ test('a later incarnation fences off the earlier one, wherever its lines still a
   await former.hears({ type: 'lamps.answer', incarnation: 3, counter: 8 });
   later.say({ ...enter, incarnation: 4 });
   await later.hears({ type: 'lamps.entered' });
-  // Until the later incarnation sends a command it has given nothing up, so the earlier one's lines
-  // are valid.
+  // The older incarnation's commands remain valid until the newer one sends its first command.
   former.say(sequence(['east'], { counter: 9 }));
   await former.hears({ type: 'lamps.answer', incarnation: 3, counter: 9 });
   later.say(sequence(['east'], { incarnation: 4, counter: 1 }));
   await later.hears({ type: 'lamps.answer', incarnation: 4, counter: 1 });
   former.say(sequence(['east'], { counter: 10 }));
-  await former.hears({ counter: 10, refused: 'n2 said 3.10, not later than 4.1' });
+  await former.hears({ counter: 10, refused: 'stale command from n2: 3.10 is not newer than 4.1' });
   former.socket.destroy();
   const again = caller(door);
   again.say(enter);
   again.say(sequence(['east'], { counter: 11 }));
-  await again.hears({ counter: 11, refused: 'n2 said 3.11, not later than 4.1' });
+  await again.hears({ counter: 11, refused: 'stale command from n2: 3.11 is not newer than 4.1' });
   expect(reports.map(({ kind }) => kind)).toEqual(['refused', 'refused']);
 });
 
-test('a node that enters or is rejected receives the last accepted command of its id', async () => {
+test('a node receives the last accepted command for its id when it registers or is rejected', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const [former, later] = [caller(door), caller(door)];
@@ -291,20 +299,20 @@ test('a node that enters or is rejected receives the last accepted command of it
   await later.hears({ type: 'lamps.entered', last: left });
 });
 
-test('malformed lines are rejected and counted, and too many of them end the connection', async () => {
+test('malformed lines are rejected and counted, and too many close the connection', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const { socket, say, hears } = caller(door);
   socket.write('green!\n{"type":"lamps.time"}\n[]\n\n');
   say({ ...sequence(['east']), timelines: { east: [{ lamp: 'pink', untilMs: 1 }] } });
-  await hears({ type: 'lamps.refused', reason: 'not a line of this protocol (4)' });
+  await hears({ type: 'lamps.refused', reason: 'malformed line (4 on this connection)' });
   say({ type: 'lamps.time', id: 1 });
   await hears({ type: 'lamps.time', id: 1 });
   socket.write('x\n'.repeat(200));
   await vi.waitFor(() => expect(socket.closed).toBe(true));
 });
 
-test('an endless line ends its connection without affecting others', async () => {
+test('an oversized line closes its connection without affecting other clients', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const [endless, other] = [caller(door), caller(door)];
@@ -314,7 +322,7 @@ test('an endless line ends its connection without affecting others', async () =>
   await other.hears({ type: 'lamps.time', id: 1 });
 });
 
-test('a client that does not read is disconnected and delays nobody', async () => {
+test('a client that does not read is disconnected and does not delay other clients', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const cabinet = await openAt(door);
   const [stalled, other] = [caller(door), caller(door)];
@@ -328,21 +336,23 @@ test('a client that does not read is disconnected and delays nobody', async () =
   await other.hears({ type: 'lamps.time', id: 1 });
 });
 
-test('a second driver at the same socket is rejected', async () => {
+test('a second driver on the same socket is rejected', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   await expect(openAt(door)).rejects.toThrow(
     new CabinetError(
-      `another lamp driver serves crossing (process ${process.pid}, ${door.path}). Stop one of the two; that of a killed node ends by itself within about a minute, or at once by: kill ${process.pid}`,
+      `another lamp driver serves crossing (process ${process.pid}, ${door.path}). ` +
+        'Stop one of the two; the driver of a killed node exits automatically within about a minute, ' +
+        `or stop it now with: kill ${process.pid}`,
     ),
   );
 });
 
-test('the socket of a dead driver is replaced', async () => {
+test('the stale socket of a dead driver is replaced', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const dead = createServer().listen(door.path);
   await vi.waitFor(() => expect(dead.listening).toBe(true));
-  // Moved aside while its server closes, the socket remains as after a kill.
+  // Moving the socket file aside while the server closes leaves a stale file, as a kill would.
   renameSync(door.path, `${door.path}.kept`);
   await new Promise((resolve) => dead.close(resolve));
   renameSync(`${door.path}.kept`, door.path);
@@ -352,7 +362,7 @@ test('the socket of a dead driver is replaced', async () => {
   await hears({ type: 'lamps.time', id: 1 });
 });
 
-test('a socket that was cleaned away with its folder is made anew, and connected nodes stay', async () => {
+test('a socket that is deleted with its directory is recreated, and nodes stay connected', async () => {
   const folder = join(temporaryFolder(), 'sockets');
   mkdirSync(folder);
   const door = { path: join(folder, 's') };
@@ -370,11 +380,11 @@ test('a socket that was cleaned away with its folder is made anew, and connected
   await node.hears({ type: 'lamps.time', id: 1 });
   expect(cabinet.entered()).toBe(2);
   expect(reports.map(({ message }) => message)).toEqual([
-    `the socket ${door.path} was removed, and is made anew; do not clean that folder`,
+    `the socket ${door.path} was deleted and has been recreated; exclude its directory from cleanup`,
   ]);
 });
 
-test('the socket that another driver has put in place of a removed one is left to it', async () => {
+test('a driver does not touch a socket that another driver has created at the path of its deleted one', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   const first = await openAt(door, reports);
@@ -382,7 +392,7 @@ test('the socket that another driver has put in place of a removed one is left t
   await openAt(door);
   await vi.waitFor(() => expect(reports).toHaveLength(1), 20_000);
   expect(reports[0]?.message).toContain(
-    'nobody can connect here any more: another lamp driver serves crossing',
+    'the socket no longer accepts connections: another lamp driver serves crossing',
   );
   await first.close();
   const { say, hears } = caller(door);
@@ -390,12 +400,12 @@ test('the socket that another driver has put in place of a removed one is left t
   await hears({ type: 'lamps.time', id: 1 });
 });
 
-test('lamps are driven over TCP on loopback only', async () => {
+test('over TCP, the driver listens only on loopback addresses', async () => {
   await expect(openAt({ host: '0.0.0.0', port: 0 })).rejects.toThrow(CabinetError);
   await openAt({ host: '127.0.0.1', port: 0 });
 });
 
-test('districts on other discovery addresses do not meet, and paths are short enough', () => {
+test('socket paths differ by discovery address and intersection, and fit the length limit', () => {
   const district = { name: 'd', discovery: discoveryDefault };
   const path = cabinetSocket(district, 'a'.repeat(200));
   const apart = { ...district, discovery: { ...discoveryDefault, port: 5008 } };
@@ -407,7 +417,7 @@ test('districts on other discovery addresses do not meet, and paths are short en
 
 const input = { type: 'lamps.input', intersection: 'crossing', input: 'preempt', group: 'north' };
 
-test('an input is reported to all connected nodes and to new ones until it ends', async () => {
+test('an active input is reported to connected nodes, and to nodes that register before it ends', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const [node, operator, late] = [caller(door), caller(door), caller(door)];
@@ -427,7 +437,7 @@ test('an input is reported to all connected nodes and to new ones until it ends'
   expect(last.heard.map(({ type }) => type)).not.toContain('lamps.input');
 });
 
-test('who only watches sees the lamps and their changes, and no node hears of it', async () => {
+test('a watching client receives lamp states and changes, and no input is sent to nodes', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const [node, watcher] = [caller(door), caller(door)];
@@ -443,7 +453,7 @@ test('who only watches sees the lamps and their changes, and no node hears of it
   await watcher.hears({ type: 'lamps.refused' });
 });
 
-test('an input with a duration ends by itself', async () => {
+test('an input with a duration expires automatically', async () => {
   const door = { path: join(temporaryFolder(), 's') };
   await openAt(door);
   const { say, hears } = caller(door);
@@ -458,6 +468,6 @@ test('an input for an unknown group is rejected with a list of the groups', asyn
   await openAt(door);
   const { say, hears } = caller(door);
   say({ ...input, group: 'up', active: true });
-  const reason = 'no group up at crossing; it has north, south, left, east';
+  const reason = 'unknown signal group up at crossing; valid groups: north, south, left, east';
   await hears({ type: 'lamps.refused', reason });
 });

@@ -1,6 +1,7 @@
 /**
- * Shows that what protects people lasts at least as long as it should from the moment in which it
- * was really lit, however long the driver takes between looking at its clock and switching a bulb.
+ * Tests that minimum greens, ambers and red clearances last their full duration from the time at
+ * which the bulbs are actually lit, however long the driver takes between reading its clock and
+ * switching a bulb.
  */
 import { describe, expect, test } from 'vitest';
 import { type Green, sequenceOf } from '../../machines/intersection-model/stage-sequence.ts';
@@ -9,7 +10,7 @@ import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { bench, crossing, sharedCrossing } from './crossing.ts';
 import { shortest, spells } from './lit-spells.ts';
 
-/** The greens of the two stages last a second more than their minimum of 5 s. */
+/** Runs two alternating stages whose greens last one second longer than their minimum of 5 s. */
 const run = (switchMs: () => number) => {
   const intersection = crossing();
   const { clock, driver, lit, judge, latch } = bench({ intersection, switchMs });
@@ -32,17 +33,17 @@ const run = (switchMs: () => number) => {
   return lit;
 };
 
-/** From 0 to 400 ms, without a pattern that fits the cycle. */
+/** Delays from 0 to 400 ms, in a pattern that does not align with the signal cycle. */
 const variedMs = (function* () {
   for (let k = 1; ; k += 1) yield (k * 137) % 401;
 })();
 
-describe('with hardware that takes', () => {
+describe('with hardware that switches', () => {
   test.each([
-    ['no time', () => 0],
-    ['170 ms', () => 170],
-    ['up to 400 ms, each time another time', () => variedMs.next().value ?? 0],
-  ])('%s, greens, ambers and red clearances have their whole length', (_, switchMs) => {
+    ['instantly', () => 0],
+    ['in 170 ms', () => 170],
+    ['in a varying time of up to 400 ms', () => variedMs.next().value ?? 0],
+  ])('%s, greens, ambers and red clearances last their full duration', (_, switchMs) => {
     const lit = run(switchMs);
     for (const group of ['north', 'east']) {
       const greens = spells(lit, group, ['green']);
@@ -57,7 +58,7 @@ describe('with hardware that takes', () => {
   });
 });
 
-test('at a shared intersection a green that was lit late ends on time, as its right of way does', () => {
+test('at a shared intersection, a green that was lit late still ends with its right of way', () => {
   const { clock, driver, lit } = bench({ intersection: sharedCrossing(), switchMs: () => 170 });
   const east = [
     { lamp: 'red' as const, untilMs: 6_000 },
@@ -70,12 +71,15 @@ test('at a shared intersection a green that was lit late ends on time, as its ri
   expect(spells(lit, 'east', ['green'])).toEqual([[6_170, 11_000]]);
 });
 
-/** A clock like that of a host: `now` may find a suspension, which changes lamps; `read` does not. */
+/**
+ * Creates a clock that counts calls of `now` during lamp changes. On a real host, `now` may detect
+ * a suspension and change the lamps, while `read` has no side effects.
+ */
 const lookingClock = () => {
-  const clock = Object.assign(new VirtualClock(), { isChanging: false, looks: 0 });
+  const clock = Object.assign(new VirtualClock(), { isChanging: false, checks: 0 });
   const read = clock.now;
   clock.now = () => {
-    if (clock.isChanging) clock.looks += 1;
+    if (clock.isChanging) clock.checks += 1;
     return read();
   };
   return Object.assign(clock, { read });
@@ -83,8 +87,8 @@ const lookingClock = () => {
 
 test.each([
   ['', undefined],
-  [', nor when a bulb fails meanwhile', 3],
-])('while it changes lamps, the driver does not look for a suspension%s', (_, failsAt) => {
+  [', even if a bulb fails meanwhile', 3],
+])('the driver does not check for a suspension during a lamp change%s', (_, failsAt) => {
   const clock = lookingClock();
   let changes = 0;
   const { driver, send, latch } = bench({
@@ -101,5 +105,5 @@ test.each([
   while (clock.step(40_000)) clock.isChanging = false;
   expect(changes).toBeGreaterThan(3);
   expect(latch.read() !== undefined).toBe(failsAt !== undefined);
-  expect(clock.looks).toBe(0);
+  expect(clock.checks).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** `greenwave lamps` as a process of the built program, for tests of what surrounds it. */
+/** Runs `greenwave lamps` from the built package as a child process, for process-level tests. */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -10,22 +10,22 @@ import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 
 export const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 
-/** The flags by which Node.js makes the driver crash, a second after it has sent `at`. */
+/** Returns Node.js flags that make the driver crash one second after it sends `at`. */
 export const crashAfter = (at: string): string[] => {
   const thrower = new URL('../e2e/uncaught-error.mjs', import.meta.url);
   return ['--import', `${thrower}?how=throw&afterMs=1000&at=${at}&in=lamps`];
 };
 
-/** Bounds that a busy machine keeps. */
+/** `vi.waitFor` options with a timeout that is long enough for a busy machine. */
 export const SOON = { timeout: 20_000 };
 
 interface Launch {
   readonly stdio: StdioOptions;
-  /** Of Node.js. */
+  /** Flags for Node.js itself. */
   readonly flags?: readonly string[];
   readonly args?: readonly string[];
   readonly home?: string;
-  /** What it prints: journal lines unless this is false. */
+  /** True to print JSON journal lines. Default: true. */
   readonly json?: boolean;
 }
 
@@ -64,12 +64,12 @@ export const startLamps = ({
   return { driver, exit, socket, latch };
 };
 
-/** More unread answers, and the driver would hang up. */
+/** Number of lines per batch. The driver disconnects a client with too many unread responses. */
 const BATCH = 100;
 
 /**
- * Sends so many lines of an unknown node, each of which becomes a line of output. Resolves when
- * the driver has answered them all.
+ * Sends `lines` registrations for an unknown node, each of which produces one line of output.
+ * Resolves when the driver has responded to all of them.
  */
 export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promise<void> =>
   vi.waitFor(
@@ -93,6 +93,6 @@ export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promis
     SOON,
   );
 
-/** The processes that a driver has started. */
+/** Returns the process ids of a driver's child processes. */
 export const childrenOf = ({ pid }: ChildProcess): number[] =>
   readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);

@@ -1,14 +1,17 @@
-/** Tells a suspended host from a busy one, by two clocks that the tests control. */
+/** Tests that a suspended host is distinguished from a busy one, using two controlled clocks. */
 import { describe, expect, test } from 'vitest';
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { hostUptimeMs, JUMP_MS_MIN, watchSuspension } from '../../runtime/suspend-detector.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
-/** A host whose uptime has a coarse grain; `sleep` is time that its monotonic clock misses. */
+/**
+ * Simulates a host with coarse uptime resolution. `sleep` advances only the uptime, not the
+ * monotonic clock.
+ */
 const host = ({ grainMs = 10, aheadMs = 5_000 } = {}) => {
   const clock = new VirtualClock();
   let sleptMs = aheadMs;
-  /** How long a check is delayed between its two readings. */
+  /** Delay between the two clock readings of a check. */
   let heldMs = 0;
   const told: number[] = [];
   const uptimeMs = () => {
@@ -32,9 +35,9 @@ const host = ({ grainMs = 10, aheadMs = 5_000 } = {}) => {
   };
 };
 
-describe('a host that was suspended', () => {
+describe('a suspension', () => {
   test.each([150, 1_000, 3_600_000])(
-    'for %i ms is reported once, with about the right duration',
+    'of %i ms is reported once, with approximately the right duration',
     (ms) => {
       const { clock, told, sleep } = host();
       clock.run(12_345);
@@ -47,7 +50,7 @@ describe('a host that was suspended', () => {
     },
   );
 
-  test('is reported at the first check, before any timer', () => {
+  test('is reported at the next check, before any timer fires', () => {
     const { clock, told, sleep, look } = host();
     clock.run(1_000);
     sleep(5_000);
@@ -55,7 +58,7 @@ describe('a host that was suspended', () => {
     expect(told).toHaveLength(1);
   });
 
-  test('and whose uptime counts whole seconds is reported when it slept for longer than that', () => {
+  test('is reported with an uptime resolution of one second, if it lasts longer than that', () => {
     const { clock, told, sleep } = host({ grainMs: 1_000 });
     clock.run(30_000);
     sleep(2_500);
@@ -63,7 +66,7 @@ describe('a host that was suspended', () => {
     expect(told).toHaveLength(1);
   });
 
-  test('twice is reported twice', () => {
+  test('that happens twice is reported twice', () => {
     const { clock, told, sleep } = host();
     clock.run(1_000);
     sleep(400);
@@ -73,7 +76,7 @@ describe('a host that was suspended', () => {
     expect(told).toHaveLength(2);
   });
 
-  test('and whose clock ran ahead is reported with a negative duration', () => {
+  test('is reported with a negative duration if the monotonic clock jumps ahead', () => {
     const { clock, told, sleep } = host();
     clock.run(1_000);
     sleep(-700);
@@ -83,9 +86,9 @@ describe('a host that was suspended', () => {
   });
 });
 
-describe('a host that was not', () => {
+describe('no suspension is reported', () => {
   test.each([10, 1_000])(
-    'is not reported for an hour, with an uptime in grains of %i ms',
+    'during an hour of normal operation, with an uptime resolution of %i ms',
     (grainMs) => {
       const { clock, told } = host({ grainMs, aheadMs: 1_234 });
       clock.run(3_600_000);
@@ -93,7 +96,7 @@ describe('a host that was not', () => {
     },
   );
 
-  test('but was stopped between two readings, or for long, is not reported', () => {
+  test('if the process is paused between two readings or for a long time', () => {
     const { clock, told, hold } = host();
     clock.run(1_000);
     hold(2_000);
@@ -104,7 +107,7 @@ describe('a host that was not', () => {
     expect(told).toEqual([]);
   });
 
-  test('is not checked any more after a stop', () => {
+  test('after the monitor is stopped', () => {
     const { clock, told, sleep, stop } = host();
     stop();
     sleep(9_000);
@@ -113,7 +116,7 @@ describe('a host that was not', () => {
     expect(clock.nextMs()).toBeUndefined();
   });
 
-  test('is this one, by its own clocks', () => {
+  test('for the real clocks of this host', () => {
     const told: number[] = [];
     const { look, stop } = watchSuspension(hostClock, hostUptimeMs, (byMs) => told.push(byMs));
     for (let times = 0; times < 1_000; times += 1) look();

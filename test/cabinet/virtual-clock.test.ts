@@ -1,8 +1,8 @@
-/** The virtual clock on which drivers and simulated cities are tested. */
+/** Tests the virtual clock that driver tests and simulations use. */
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
-test('timers fire at their instants, and those of one instant in the order in which they were set', () => {
+test('timers fire at their due times, and simultaneous timers in the order in which they were set', () => {
   const clock = new VirtualClock(100);
   const fired: string[] = [];
   const arm = (name: string, ms: number) =>
@@ -18,7 +18,7 @@ test('timers fire at their instants, and those of one instant in the order in wh
   expect(fired).toEqual(['a 110', 'b 120', 'c 130', 'd 130']);
 });
 
-test('timers that are set by timers fire in the same run, each at its own instant', () => {
+test('timers set by other timers fire in the same run, each at its due time', () => {
   const clock = new VirtualClock();
   const fired: number[] = [];
   const again = () => {
@@ -30,7 +30,7 @@ test('timers that are set by timers fire in the same run, each at its own instan
   expect(fired).toEqual([100, 200, 300]);
 });
 
-test('a cleared timer does not fire, and clearing one that fired does nothing', () => {
+test('a cleared timer does not fire, and clearing a fired timer has no effect', () => {
   const clock = new VirtualClock();
   const fired: string[] = [];
   const first = clock.setTimeout(() => fired.push('first'), 1);
@@ -61,7 +61,7 @@ test('thousands of timers, most of them cleared, fire in order', () => {
   expect(fired).toEqual(expected);
 });
 
-test('timers that fall due during a stall fire late', () => {
+test('timers that become due during a stall fire late', () => {
   const clock = new VirtualClock();
   const fired: number[] = [];
   clock.setTimeout(() => fired.push(clock.now()), 10);

@@ -1,4 +1,4 @@
-/** Shows that equal values have equal digests, and that the hash is FNV-1a as published. */
+/** Tests that equal values have equal digests, and that the hash is standard FNV-1a. */
 import { expect, test } from 'vitest';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import { intersectionSchema } from '../../protocol/district/district.ts';
@@ -6,7 +6,7 @@ import { seeded } from '../transport/seeded-random.ts';
 import { example, mutated } from './fuzz-values.ts';
 
 test.each([
-  // The published test vectors are for plain bytes. These were computed over the canonical text.
+  // Digests are computed over canonical JSON, so the published FNV test vectors do not apply.
   ['', '""'],
   [{ b: 1, a: [true, null, 'é'] }, '{"a":[true,null,"é"],"b":1}'],
   [{ a: undefined, b: 0 }, '{"b":0}'],
@@ -16,7 +16,7 @@ test.each([
   expect(canonicalJson(value)).toBe(text);
 });
 
-test('a digest is FNV-1a of 64 bits over the canonical JSON', () => {
+test('a digest is the 64-bit FNV-1a hash of the canonical JSON', () => {
   const drawn = Array.from({ length: 100 }, (_, seed) => example(seeded(seed), intersectionSchema));
   for (const value of [1, 'é☃', ...drawn]) {
     const expected = new TextEncoder()
@@ -29,7 +29,7 @@ test('a digest is FNV-1a of 64 bits over the canonical JSON', () => {
   }
 });
 
-test('equal values have equal digests, and different ones differ', () => {
+test('equal values have equal digests, and different values have different digests', () => {
   const digests = new Map<string, string>();
   for (let seed = 0; seed < 300; seed += 1) {
     const random = seeded(seed);

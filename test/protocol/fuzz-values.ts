@@ -1,6 +1,6 @@
 /**
- * Generates random values that a JSON Schema accepts, and others that it should reject, for fuzz
- * tests. It supports the schema keywords that the protocol uses.
+ * Generates random valid values for a JSON Schema, and mutated values that it should reject, for
+ * fuzz tests. Supports only the schema keywords that the protocol uses.
  */
 import type { Schema } from '../../simulation/test-generator/schema-examples.ts';
 
@@ -30,7 +30,7 @@ const number = (random: Random, schema: Schema): number => {
   return schema.exclusiveMinimum === drawn ? (low + high) / 2 : drawn;
 };
 
-/** A random value that `schema` accepts. */
+/** Returns a random value that is valid for the given schema. */
 export const example = (random: Random, given: unknown): unknown => {
   const schema = given as Schema;
   if (schema.const !== undefined) return schema.const;
@@ -63,7 +63,7 @@ const record = (random: Random, schema: Schema): Record<string, unknown> => {
   return Object.fromEntries([...known.map(([key, one]) => [key, example(random, one)]), ...free]);
 };
 
-/** Values that are wrong almost everywhere. */
+/** Generators of edge-case values that are invalid for almost any field. */
 const ODD: readonly ((random: Random) => unknown)[] = [
   () => null,
   () => -1,
@@ -82,7 +82,7 @@ const ODD: readonly ((random: Random) => unknown)[] = [
   (random) => random() * 1e12,
 ];
 
-/** The same value with one part changed, removed or added. */
+/** Returns a copy of `value` with one part changed, removed or added. */
 export const mutated = (random: Random, value: unknown): unknown => {
   if (value === null || typeof value !== 'object' || random() < 0.1)
     return pick(random, ODD)(random);

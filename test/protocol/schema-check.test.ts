@@ -1,4 +1,6 @@
-/** Validation with TypeBox: lazy compilation, the interpreter for browsers, and bounded errors. */
+/**
+ * Tests validation with TypeBox: lazy compilation, the interpreter for browsers, and error limits.
+ */
 import { Settings } from 'typebox/system';
 import { describe, expect, test } from 'vitest';
 import { fromDriverSchema, fromNodeSchema } from '../../protocol/cabinet/lamp-driver-lines.ts';
@@ -20,8 +22,8 @@ const schemas: Record<string, TSchema> = {
   header: headerSchema,
   district: districtSchema,
   'replicated state': stateSchema,
-  'lines of a node': fromNodeSchema,
-  'lines of a lamp driver': fromDriverSchema,
+  'lines from a node': fromNodeSchema,
+  'lines from a lamp driver': fromDriverSchema,
   journal: journalSchema,
   ...Object.fromEntries(Object.entries(messages).map(([type, { payload }]) => [type, payload])),
 };
@@ -72,7 +74,7 @@ describe('truncation', () => {
     expect(schemaCheck(schema).isValid(expected)).toBe(false);
   });
 
-  test('keeps a valid value', () => {
+  test('leaves a valid value unchanged', () => {
     const value = { list: [1, 2, 3], a: 1, b: 2 };
     const schema: TSchema = Type.Object({ list: Type.Array(number) });
     expect(truncateInvalid(value, schema, 1)).toEqual(value);

@@ -1,8 +1,8 @@
-/** The schema helpers that complement TypeBox's builders. */
+/** Tests the schema helpers that complement TypeBox's builders. */
 import { expect, test } from 'vitest';
 import { partOf, recordOf, Type } from '../../protocol/schema.ts';
 
-test('a part has the same fields, and demands none of them', () => {
+test('a partial schema has the same fields and requires none of them', () => {
   const whole = Type.Object({ a: Type.String(), b: Type.Optional(Type.Number()) });
   expect(partOf(whole)).toEqual({
     type: 'object',
@@ -12,7 +12,7 @@ test('a part has the same fields, and demands none of them', () => {
   expect(whole.required).toEqual(['a']);
 });
 
-test('a record has one schema for every key', () => {
+test('a record applies the same schema to every key', () => {
   expect(recordOf(Type.Integer(), { maxProperties: 3 })).toEqual({
     type: 'object',
     maxProperties: 3,

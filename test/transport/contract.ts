@@ -1,6 +1,6 @@
 /**
- * The requirements for every transport. The real network and the simulated one pass the same tests,
- * so that results of a simulated city hold on a real network.
+ * Contract tests for every transport. The real and the simulated network pass the same tests, so
+ * that simulation results also hold on a real network.
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { AssertionError } from '../../protocol/assert.ts';
@@ -12,9 +12,9 @@ import {
 } from '../../transport/transport.ts';
 import { bytesOf, Ear } from './recording-handlers.ts';
 
-/** A separate network for one test. */
+/** An isolated network for one test. */
 export interface Network {
-  /** Returns a transport for one more node on this network. */
+  /** Returns a transport for a new node on this network. */
   join(): Transport;
 }
 
@@ -24,7 +24,7 @@ interface Node {
 }
 
 export const transportContract = (name: string, networkOf: () => Network) => {
-  describe(`${name} keeps the contract of a transport:`, () => {
+  describe(`transport contract for ${name}:`, () => {
     const opened: Port[] = [];
     afterEach(async () => {
       await Promise.all(opened.splice(0).map((port) => port.close()));
@@ -40,13 +40,13 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       const network = networkOf();
       return Promise.all(Array.from({ length: count }, () => open(network)));
     };
-    /** Two nodes on one network. */
+    /** Opens two nodes on a new network. */
     const pair = async () => {
       const [one, other] = await nodes(2);
       return { one: one!, other: other! };
     };
 
-    test('a message to all reaches every open port', async () => {
+    test('a broadcast reaches every open port', async () => {
       const all = await nodes(4);
       all[0]!.port.sendAll(bytesOf('to all'));
       await Promise.all(all.slice(1).map(({ ear }) => ear.untilHeard('to all')));
@@ -56,7 +56,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       }
     });
 
-    test('messages to one node reach only that node, in order', async () => {
+    test('unicast messages reach only their recipient, in order', async () => {
       const [sender, hearer, other] = await nodes(3);
       const words = Array.from({ length: 200 }, (_, index) => `word ${index}`);
       for (const word of words) sender!.port.sendOne(hearer!.port.address, bytesOf(word));
@@ -68,7 +68,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(other!.ear.texts).toEqual(['end']);
     });
 
-    test('two nodes that send to each other at the same time both receive', async () => {
+    test('two nodes that send to each other simultaneously both receive the message', async () => {
       const { one, other } = await pair();
       one.port.sendOne(other.port.address, bytesOf('from one'));
       other.port.sendOne(one.port.address, bytesOf('from the other'));
@@ -81,7 +81,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       await node!.ear.untilHeard('self');
     });
 
-    test('the largest datagram and the largest frame arrive whole', async () => {
+    test('a datagram and a frame of the maximum size arrive intact', async () => {
       const { one, other } = await pair();
       const datagram = 'd'.repeat(DATAGRAM_BYTES_MAX);
       const frame = 'f'.repeat(FRAME_BYTES_MAX);
@@ -93,7 +93,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(other.ear.texts.filter((text) => text !== datagram)).toEqual([frame, 'after']);
     });
 
-    test('a message that no node may send fails an assertion', async () => {
+    test('sending an oversized message or a frame with a newline fails an assertion', async () => {
       const { one, other } = await pair();
       const { address } = other.port;
       const datagram = new Uint8Array(DATAGRAM_BYTES_MAX + 1);
@@ -103,7 +103,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(() => one.port.sendOne(address, bytesOf('a\nb'))).toThrow(AssertionError);
     });
 
-    test('no handler is called during a send', async () => {
+    test('no handler is called synchronously during a send', async () => {
       const { one, other } = await pair();
       one.port.sendAll(bytesOf('all'));
       one.port.sendOne(one.port.address, bytesOf('self'));
@@ -127,7 +127,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(closed!.ear.losses).toEqual([]);
     });
 
-    test('a closed port sends nothing, and can be closed again', async () => {
+    test('a closed port sends nothing, and closing is idempotent', async () => {
       const [closed, witness, sender] = await nodes(3);
       await closed!.port.close();
       await closed!.port.close();
@@ -138,7 +138,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(witness!.ear.texts).toEqual(['fence']);
     });
 
-    test('close sends queued messages first', async () => {
+    test('close flushes queued messages', async () => {
       const { one, other } = await pair();
       const frames = Array.from({ length: 8 }, (_, index) => `${index}`.repeat(100_000));
       for (const frame of frames) one.port.sendOne(other.port.address, bytesOf(frame));
@@ -149,7 +149,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(other.ear.texts.filter((text) => text !== 'goodbye')).toEqual(frames);
     });
 
-    test('a peer that closes is reported as reset, also to a node that is not sending', async () => {
+    test('a peer that closes is reported as reset, even to an idle node', async () => {
       const { one, other } = await pair();
       one.port.sendOne(other.port.address, bytesOf('hello'));
       await other.ear.untilHeard('hello');
@@ -158,7 +158,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(one.ear.losses).toHaveLength(1);
     });
 
-    test('an address where nobody listens is reported as refused, once', async () => {
+    test('an address without a listener is reported once as refused', async () => {
       const { one, other } = await pair();
       await other.port.close();
       for (const word of ['a', 'b', 'c']) one.port.sendOne(other.port.address, bytesOf(word));
@@ -166,7 +166,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(one.ear.losses).toHaveLength(1);
     });
 
-    test('after a loss the next send connects again', async () => {
+    test('after a lost connection, the next send reconnects', async () => {
       const network = networkOf();
       const [one, other] = [await open(network), await open(network)];
       const gone = await open(network);
@@ -187,7 +187,7 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       expect(one.ear.losses).toHaveLength(1);
     });
 
-    test('messages that can be spared take at most half of a queue, and never cost the connection', async () => {
+    test('droppable messages use at most half of a queue and never cause an overflow', async () => {
       const { one, other } = await pair();
       const frame = (word: string) => bytesOf(word.padEnd(FRAME_BYTES_MAX / 2, ' '));
       for (let k = 0; k < 200; k += 1)

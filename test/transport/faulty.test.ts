@@ -1,6 +1,6 @@
 /**
- * Shows that the transport with deliberate faults behaves like a faulty network, and like a healthy
- * one after the faults are removed.
+ * Tests that the fault-injecting transport behaves like a faulty network, and like a healthy one
+ * once the faults are removed.
  */
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
@@ -15,10 +15,10 @@ import { transportContract } from './contract.ts';
 import { bytesOf, Ear } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';
 
-/** In these tests the text of a message begins with its sender. */
+/** In these tests, each message starts with the id of its sender. */
 const senderOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes).split(' ')[0];
 
-transportContract('a transport that nobody hurts', () => {
+transportContract('the fault-injecting transport without faults', () => {
   const network = new MemoryNetwork({ random: seeded(1), later: setTimeout });
   const clock = { now: performance.now.bind(performance), setTimeout, clearTimeout };
   let count = 0;
@@ -41,7 +41,9 @@ const district = async () => {
     return { node, transport, ear, port: await transport.open(ear) };
   };
   const [a, b, c] = [await open('a'), await open('b'), await open('c')];
-  /** Losses are reported in microtasks, which run between timers. */
+  /**
+   * Advances the clock and flushes microtasks between timers, because losses are reported there.
+   */
   const run = async (ms: number) => {
     const untilMs = clock.now() + ms;
     while (clock.step(untilMs)) await undefined;
@@ -51,7 +53,7 @@ const district = async () => {
     ...noFaults,
     peers: [{ node, address: port.address, isCut: false, slowMs: 0, ...what }],
   });
-  /** Both ends get the same settings. */
+  /** Applies the same faults to both ends of the link between a and b. */
   const hurt = (what: Partial<PeerFaults>) => {
     a.transport.setFaults(link(b, what));
     b.transport.setFaults(link(a, what));
@@ -59,7 +61,7 @@ const district = async () => {
   return { network, run, a, b, c, hurt };
 };
 
-test('a cut link loses all datagrams in both directions, and other nodes still receive them', async () => {
+test('a cut link drops all datagrams in both directions, and other nodes still receive them', async () => {
   const { a, b, c, run, hurt } = await district();
   hurt({ isCut: true });
   a.port.sendAll(bytesOf('a all'));
@@ -70,7 +72,7 @@ test('a cut link loses all datagrams in both directions, and other nodes still r
   expect(c.ear.texts.sort()).toEqual(['a all', 'b all']);
 });
 
-test('a cut delays messages to one node, and they arrive in order when the link works again in time', async () => {
+test('a cut delays unicast messages, which arrive in order if the link is restored in time', async () => {
   const { a, b, run, hurt } = await district();
   hurt({ isCut: true });
   for (const word of ['a 1', 'a 2', 'a 3']) a.port.sendOne(b.port.address, bytesOf(word));
@@ -83,7 +85,7 @@ test('a cut delays messages to one node, and they arrive in order when the link 
   expect(a.ear.losses).toEqual([]);
 });
 
-test('messages that are delayed too long are reported as unreachable, once, and later ones arrive', async () => {
+test('a peer is reported once as unreachable if messages are delayed too long, and later messages arrive', async () => {
   const { a, b, run, hurt } = await district();
   hurt({ isCut: true });
   a.port.sendOne(b.port.address, bytesOf('a 1'));
@@ -96,7 +98,7 @@ test('messages that are delayed too long are reported as unreachable, once, and 
   expect(b.ear.texts).toEqual(['a 3']);
 });
 
-test('a node behind a cut does not learn that its peer has crashed', async () => {
+test('a node does not see the crash of a peer across a cut link', async () => {
   const { network, a, b, run, hurt } = await district();
   a.port.sendOne(b.port.address, bytesOf('a 1'));
   await run(10);
@@ -108,7 +110,7 @@ test('a node behind a cut does not learn that its peer has crashed', async () =>
   expect(a.ear.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
 });
 
-test('a slow link delays datagrams and messages to one node by the same time, in order', async () => {
+test('a slow link delays datagrams and unicast messages equally and preserves their order', async () => {
   const { a, b, c, run, hurt } = await district();
   hurt({ slowMs: 300 });
   a.port.sendAll(bytesOf('a all'));
@@ -122,7 +124,7 @@ test('a slow link delays datagrams and messages to one node by the same time, in
   expect(b.ear.texts).toContain('a all');
 });
 
-test('datagrams are lost at about the given rate, and connections lose nothing', async () => {
+test('datagrams are lost at approximately the configured rate, and connections lose nothing', async () => {
   const { a, b, run } = await district();
   b.transport.setFaults({ ...noFaults, lossRatio: 0.3 });
   a.transport.setFaults({ ...noFaults, lossRatio: 0.3, latencyMsMax: 20 });
@@ -138,7 +140,7 @@ test('datagrams are lost at about the given rate, and connections lose nothing',
   expect(b.ear.texts).toEqual(words.slice(0, 100));
 });
 
-test('closing the port sends messages that were only slow, and drops those behind a cut', async () => {
+test('closing the port flushes messages on slow links and drops those on cut links', async () => {
   const { a, b, c, run } = await district();
   const peer = { slowMs: 0, isCut: false };
   a.transport.setFaults({

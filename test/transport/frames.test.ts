@@ -1,4 +1,4 @@
-/** Shows that frames are read from a stream as they were written, however the stream was split. */
+/** Tests that frames are reassembled from a stream, however it is split into chunks. */
 import { expect, test } from 'vitest';
 import { FrameReader, framed } from '../../transport/frames.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
@@ -22,7 +22,7 @@ test.each([
   expect(read(given.map(bytesOf))).toEqual({ isReadable: true, frames: expected });
 });
 
-test('a frame that arrives byte by byte is read as a whole', () => {
+test('a frame that is split at any byte is reassembled', () => {
   const stream = framed(bytesOf('{"type":"wave ≥ 48 km/h"}'));
   for (let cut = 0; cut <= stream.length; cut += 1) {
     const { frames } = read([stream.subarray(0, cut), stream.subarray(cut)]);
@@ -30,7 +30,7 @@ test('a frame that arrives byte by byte is read as a whole', () => {
   }
 });
 
-test('the largest frame is read; one more byte is rejected, with or without an end', () => {
+test('a frame of the maximum size is read; a longer one is rejected, with or without a delimiter', () => {
   const largest = new Uint8Array(FRAME_BYTES_MAX).fill(0x61);
   expect(read([framed(largest)]).isReadable).toBe(true);
   expect(read([largest, bytesOf('b\n')]).isReadable).toBe(false);

@@ -1,4 +1,4 @@
-/** Which multicast datagrams a node takes on a host with several interfaces. */
+/** Tests which multicast datagrams a node accepts on a host with several interfaces. */
 import { expect, test } from 'vitest';
 import { addressList, type HostAddress, SenderFilter } from '../../transport/host-addresses.ts';
 
@@ -10,20 +10,25 @@ const addresses: HostAddress[] = [
 ];
 
 test.each([
-  ['a node of the same interface', '10.0.0.1', '10.0.0.2', true],
-  ['a neighbour', '10.0.0.1', '10.0.0.9', true],
-  ['a node behind routers', '10.0.0.1', '172.16.5.5', true],
-  ['a node of the other interface of this host', '10.0.0.1', '10.1.0.1', false],
-  ['a trial on loopback, at a node of the district', '10.0.0.1', '127.0.0.1', false],
-  ['a node of the district, at a trial on loopback', '127.0.0.1', '10.0.0.1', false],
-  ['another host, at a trial on loopback', '127.0.0.1', '10.0.0.9', false],
-  ['another trial on loopback', '127.0.0.1', '127.0.0.2', true],
-  ['another trial on another loopback address', '127.0.0.3', '127.0.0.1', true],
+  ['a node accepts a sender on the same interface', '10.0.0.1', '10.0.0.2', true],
+  ['a node accepts a sender in the same subnet', '10.0.0.1', '10.0.0.9', true],
+  ['a node accepts a sender behind a router', '10.0.0.1', '172.16.5.5', true],
+  ['a node ignores a sender on another interface of this host', '10.0.0.1', '10.1.0.1', false],
+  ['a node on the network ignores a sender on loopback', '10.0.0.1', '127.0.0.1', false],
+  [
+    'a node on loopback ignores a sender on a network interface of this host',
+    '127.0.0.1',
+    '10.0.0.1',
+    false,
+  ],
+  ['a node on loopback ignores another host', '127.0.0.1', '10.0.0.9', false],
+  ['a node on loopback accepts another loopback sender', '127.0.0.1', '127.0.0.2', true],
+  ['a node on another loopback address accepts a loopback sender', '127.0.0.3', '127.0.0.1', true],
 ])('%s', (_, own, sender, isHeard) => {
   expect(new SenderFilter(own, () => addresses).accepts(sender)).toBe(isHeard);
 });
 
-test('a node whose cable is out hears itself, and its own address again when it is back', () => {
+test('a node accepts its own address while its link is down, and the whole interface once it is up again', () => {
   let here = addresses.slice(0, 1);
   const filter = new SenderFilter('10.0.0.1', () => here);
   expect(['10.0.0.1', '127.0.0.1'].map((sender) => filter.accepts(sender))).toEqual([true, false]);

@@ -1,4 +1,6 @@
-/** Shows that messages are accepted with one of the district's keys and with no other key. */
+/**
+ * Tests that messages are accepted only if they are authenticated with one of the district's keys.
+ */
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
@@ -19,7 +21,7 @@ describe('an authenticated message', () => {
     expect(text).not.toContain('\n');
   });
 
-  test('is accepted with the same key, as a message of a node', () => {
+  test('is accepted with the same key and attributed to a node', () => {
     expect(keyring().open(keyring().seal(bytes, 'node'))).toEqual({ by: 'node' });
   });
 
@@ -33,7 +35,7 @@ describe('an authenticated message', () => {
     }
   });
 
-  test('is rejected when any bit was changed', () => {
+  test('is rejected if any bit is flipped', () => {
     const sealed = keyring().seal(bytes, 'node');
     for (let bit = 0; bit < sealed.length * 8; bit += 1) {
       const forged = Uint8Array.from(sealed);
@@ -42,7 +44,7 @@ describe('an authenticated message', () => {
     }
   });
 
-  test('is rejected when anything was added, left out or cut off', () => {
+  test('is rejected if bytes are inserted or removed', () => {
     const random = seeded(3);
     const sealed = [...keyring().seal(bytes, 'node')];
     for (let round = 0; round < 2000; round += 1) {
@@ -55,7 +57,7 @@ describe('an authenticated message', () => {
     }
   });
 
-  test('can be read from a part of a larger buffer', () => {
+  test('can be read from a slice of a larger buffer', () => {
     const sealed = keyring().seal(bytes, 'node');
     const large = new Uint8Array(sealed.length + 20);
     large.set(sealed, 7);
@@ -72,7 +74,7 @@ describe('during a key rotation', () => {
     expect(later.open(former.seal(bytes, 'node'))).toEqual({ fault: 'unknown key' });
   });
 
-  test('a keyring gets new keys while it is in use', () => {
+  test('the keys of a keyring can be replaced while it is in use', () => {
     const ring = keyring(1);
     ring.replace(keySet(2, 1));
     expect(keyring(2).open(ring.seal(bytes, 'node'))).toEqual({ by: 'node' });
@@ -93,21 +95,21 @@ describe('an operator', () => {
     const sealed = operator.seal(bytes, 'operator');
     expect(node.open(sealed)).toEqual({ by: 'operator' });
     expect(JSON.parse(Buffer.from(sealed).toString())).toHaveProperty('sign');
-    expect(() => node.seal(bytes, 'operator')).toThrow('no operator’s key');
+    expect(() => node.seal(bytes, 'operator')).toThrow('operator private key is missing');
   });
 
-  test("of another key pair is rejected, although the message has the district's key", () => {
+  test('with a different key pair is rejected, even if the message has a valid MAC', () => {
     expect(withOperator().node.open(withOperator().operator.seal(bytes, 'operator'))).toEqual({
       fault: 'forged',
     });
   });
 
-  test('counts as a node where operators have no key of their own', () => {
+  test('counts as a node if no operator key is configured', () => {
     expect(keyring().open(keyring().seal(bytes, 'operator'))).toEqual({ by: 'node' });
   });
 });
 
-test('the key for connections differs from the key for messages, and between districts', () => {
+test('the connection key differs from the message key, and between districts', () => {
   const { psk } = keyring().current;
   expect(Buffer.from(psk).equals(Buffer.alloc(32, 1))).toBe(false);
   expect(new Keyring('village', keySet(1)).current.psk).not.toEqual(psk);

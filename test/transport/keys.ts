@@ -1,11 +1,11 @@
-/** Keys for tests: a fixed secret and an operator's key pair. */
+/** Test keys: fixed district secrets and an operator key pair. */
 import { generateKeyPairSync } from 'node:crypto';
 import { Keyring, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
 
-/** A secret that repeats one byte. */
+/** Returns a secret that consists of one repeated byte. */
 export const secret = (byte: number): Uint8Array => new Uint8Array(SECRET_BYTES).fill(byte);
 
-/** Authenticates with `secret(sealing)` and also accepts the others. */
+/** Returns a key set that authenticates with `secret(sealing)` and also accepts `others`. */
 export const keySet = (sealing: number, ...others: number[]): KeySet => ({
   district: [
     { secret: secret(sealing), isSealing: true },
@@ -16,7 +16,7 @@ export const keySet = (sealing: number, ...others: number[]): KeySet => ({
 export const keyring = (sealing = 1, ...others: number[]): Keyring =>
   new Keyring('town', keySet(sealing, ...others));
 
-/** The keyrings of a node and of an operator in the same district. */
+/** Creates keyrings for a node and an operator of the same district. */
 export const withOperator = (district = 'town') => {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const nodes = { ...keySet(1), operatorPublic: publicKey };

@@ -1,9 +1,9 @@
-/** Shows that strangers cannot flood the operator's log. */
+/** Tests that unknown peers cannot flood the operator's log. */
 import { expect, test } from 'vitest';
 import { TROUBLE_MS_MIN } from '../../transport/limits.ts';
 import { throttleLog } from '../../transport/log-throttle.ts';
 
-test('the first message of a kind is logged, then one at intervals with the number of omitted ones', () => {
+test('the first message of each kind is logged, then one per interval with the number suppressed', () => {
   const told: string[] = [];
   let nowMs = 0;
   const tell = throttleLog(
@@ -16,5 +16,5 @@ test('the first message of a kind is logged, then one at intervals with the numb
   tell('peer', 'third');
   nowMs = TROUBLE_MS_MIN;
   tell('peer', 'fourth');
-  expect(told).toEqual(['first', 'another kind', 'fourth (and 2 more since)']);
+  expect(told).toEqual(['first', 'another kind', 'fourth (2 similar messages suppressed)']);
 });

@@ -1,9 +1,9 @@
-/** Shows that the simulated network meets the requirements for every transport. */
+/** Runs the transport contract tests against the simulated network. */
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { transportContract } from './contract.ts';
 import { seeded } from './seeded-random.ts';
 
-transportContract('the memory network', () => {
+transportContract('the in-memory network', () => {
   const network = new MemoryNetwork({ random: seeded(1), later: setTimeout });
   let count = 0;
   return {

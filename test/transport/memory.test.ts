@@ -1,5 +1,5 @@
 /**
- * Shows that the simulated network applies the configured faults, and repeats them for the same
+ * Tests that the simulated network applies the configured faults and is deterministic for a given
  * seed.
  */
 import { expect, test } from 'vitest';
@@ -39,13 +39,13 @@ const heardUnder = async (faults: Partial<Faults>, seed: number): Promise<string
   return b.ear.texts;
 };
 
-test('the same seed gives the same losses, duplicates and order; another seed gives others', async () => {
+test('the same seed produces the same losses, duplicates and order, and a different seed does not', async () => {
   const heard = await heardUnder(rough, 7);
   expect(await heardUnder(rough, 7)).toEqual(heard);
   expect(await heardUnder(rough, 8)).not.toEqual(heard);
 });
 
-test('messages are lost, duplicated and reordered at about the given rates', async () => {
+test('messages are lost, duplicated and reordered at approximately the configured rates', async () => {
   const lost = words.length - (await heardUnder({ lossRatio: 0.3 }, 1)).length;
   expect(lost / words.length).toBeCloseTo(0.3, 1);
   const doubled = (await heardUnder({ duplicationRatio: 0.2 }, 1)).length - words.length;
@@ -56,7 +56,7 @@ test('messages are lost, duplicated and reordered at about the given rates', asy
   expect(heard.toSorted()).toEqual(words.toSorted());
 });
 
-test('loss delays a connection, but it loses no message and changes no order', async () => {
+test('packet loss delays a connection without losing or reordering messages', async () => {
   const { a, b, time } = await city(['a', 'b'], rough);
   for (const word of words) a.port.sendOne(b.port.address, bytesOf(word));
   time.run(50);
@@ -81,7 +81,7 @@ test('a cut affects one direction only', async () => {
   expect(b.ear.texts).toEqual(['from b', 'mended']);
 });
 
-test('a partition separates its sides; hosts that are not named form one more side', async () => {
+test('a partition separates its sides, and unlisted hosts form an additional side', async () => {
   const { nodes, network, time } = await city(['a', 'b', 'c', 'd', 'e']);
   const heardBy = (text: string) => {
     nodes[0]!.port.sendAll(bytesOf(text));
@@ -118,7 +118,7 @@ test('a slow link delays datagrams and connections by the given time until it is
   expect(b.ear.texts).toContain('again');
 });
 
-test('a connection survives a short cut, and everything arrives in order afterwards', async () => {
+test('a connection survives a short cut, and all messages then arrive in order', async () => {
   const { a, b, network, time } = await city(['a', 'b']);
   a.port.sendOne(b.port.address, bytesOf('before'));
   time.run(10);
@@ -134,11 +134,11 @@ test('a connection survives a short cut, and everything arrives in order afterwa
 });
 
 test.each([
-  { from: 'a', to: 'b', heard: ['before'] },
-  { from: 'b', to: 'a', heard: ['before', 'during'] },
+  { from: 'a', to: 'b', expected: ['before'] },
+  { from: 'b', to: 'a', expected: ['before', 'during'] },
 ])(
   'a link from $from to $to that stays cut is reported as unreachable',
-  async ({ from, to, heard }) => {
+  async ({ from, to, expected }) => {
     const { a, b, network, time } = await city(['a', 'b']);
     a.port.sendOne(b.port.address, bytesOf('before'));
     time.run(10);
@@ -150,11 +150,11 @@ test.each([
     expect(a.ear.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
     network.heal();
     time.run(1000);
-    expect(b.ear.texts).toEqual(heard);
+    expect(b.ear.texts).toEqual(expected);
   },
 );
 
-test('an address that was never used is reported as unreachable', async () => {
+test('an unassigned address is reported as unreachable', async () => {
   const { a, time } = await city(['a']);
   const to = { host: '10.0.9.9', port: 6000 };
   a.port.sendOne(to, bytesOf('hello'));
@@ -162,7 +162,7 @@ test('an address that was never used is reported as unreachable', async () => {
   expect(a.ear.losses).toEqual([{ to, why: 'unreachable' }]);
 });
 
-test('a crash resets the connections of its peers; messages that were already sent still arrive', async () => {
+test('a crash resets the connections of peers, and messages in flight still arrive', async () => {
   const { a, b, c, network, time } = await city(['a', 'b', 'c']);
   a.port.sendOne(b.port.address, bytesOf('hello'));
   b.port.sendOne(c.port.address, bytesOf('hello'));
@@ -176,7 +176,7 @@ test('a crash resets the connections of its peers; messages that were already se
   expect([...b.ear.losses, ...c.ear.losses]).toEqual([]);
 });
 
-test('a crash behind a cut causes no reset', async () => {
+test('a crash causes no reset across a cut link', async () => {
   const { a, b, network, time } = await city(['a', 'b']);
   a.port.sendOne(b.port.address, bytesOf('hello'));
   time.run(10);
@@ -189,7 +189,7 @@ test('a crash behind a cut causes no reset', async () => {
   expect(a.ear.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
 });
 
-test('a restarted node has its old address, and receives nothing that was meant for the crashed one', async () => {
+test('a restarted node keeps its address and receives no unicast messages sent before the crash', async () => {
   const { a, b, network, open, time } = await city(['a', 'b'], { latencyMsMin: 5 });
   a.port.sendOne(b.port.address, bytesOf('hello'));
   time.run(50);
@@ -205,7 +205,7 @@ test('a restarted node has its old address, and receives nothing that was meant 
   expect(reborn.ear.texts).toEqual(['for all', 'for the new one']);
 });
 
-test('a second open port on one host fails an assertion', async () => {
+test('opening a second port on one host fails an assertion', async () => {
   const { open } = await city(['a']);
   await expect(open('a')).rejects.toThrow('already has an open port');
 });

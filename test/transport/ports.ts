@@ -1,5 +1,5 @@
 /**
- * Chooses discovery ports for tests, so that parallel tests and real nodes on this machine do not
+ * Allocates discovery ports for tests, so that parallel tests and real nodes on this machine do not
  * receive each other's messages.
  */
 import type { Discovery } from '../../protocol/district/timing.ts';
@@ -7,7 +7,10 @@ import type { Discovery } from '../../protocol/district/timing.ts';
 const PORTS_PER_PROCESS = 50;
 let taken = 0;
 
-/** Ports that no other test of this process uses. The process id separates the processes. */
+/**
+ * Returns discovery settings with ports that no other test in this process uses. The port range
+ * depends on the process id, which separates parallel processes.
+ */
 export const ownDiscovery = (): Discovery => {
   const place = (process.pid % 200) * PORTS_PER_PROCESS + (taken % PORTS_PER_PROCESS);
   taken += 1;

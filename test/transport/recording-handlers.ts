@@ -1,10 +1,10 @@
 /**
- * Records what a port reports to its node, and lets a test wait for it. The wait ends with an event
- * and not after an estimated time.
+ * Records the events that a port reports to its node, and lets a test wait for them. Waits are
+ * event-driven instead of using fixed delays.
  */
 import type { Address, Handlers, Loss, Origin } from '../../transport/transport.ts';
 
-/** Long enough for a busy machine. Only a broken transport reaches this limit. */
+/** Timeout that is long enough for a busy machine. Only a broken transport reaches it. */
 const WAIT_MS_MAX = 8000;
 
 export interface Heard extends Origin {
@@ -38,12 +38,13 @@ export class Ear implements Handlers {
   }
 
   /**
-   * Resolves as soon as `holds` returns true. It is called again whenever the port reports
-   * something.
+   * Resolves as soon as `holds` returns true. The predicate is evaluated again after every event
+   * from the port.
    */
   until(what: string, holds: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
-      const giveUp = () => reject(new Error(`never came: ${what}. Came: ${this.#summary()}`));
+      const giveUp = () =>
+        reject(new Error(`timed out waiting for ${what}. Recorded: ${this.#summary()}`));
       const timer = setTimeout(giveUp, WAIT_MS_MAX);
       this.#told = () => {
         if (!holds()) return;
@@ -56,17 +57,18 @@ export class Ear implements Handlers {
   }
 
   async untilHeard(text: string): Promise<void> {
-    await this.until(`hearing ${text.slice(0, 40)}`, () =>
+    await this.until(`the message ${text.slice(0, 40)}`, () =>
       this.all.some((heard) => heard.text === text),
     );
   }
 
-  /** Resolves when the loss of `to` is reported. Rejects when the reason is not `why`. */
+  /** Resolves when the connection to `to` is reported lost. Rejects if the reason is not `why`. */
   async untilLost(to: Address, why: Loss): Promise<void> {
     const loss = () =>
       this.losses.find((each) => each.to.port === to.port && each.to.host === to.host);
-    await this.until(`losing ${to.host}:${to.port} by ${why}`, () => loss() !== undefined);
-    if (loss()?.why !== why) throw new Error(`lost by ${loss()?.why}, not by ${why}`);
+    await this.until(`the loss of ${to.host}:${to.port} (${why})`, () => loss() !== undefined);
+    if (loss()?.why !== why)
+      throw new Error(`connection lost with reason ${loss()?.why}, expected ${why}`);
   }
 
   #summary(): string {

@@ -1,6 +1,4 @@
-/**
- * Returns a generator of random numbers from 0 to 1 that repeats for the same seed (mulberry32).
- */
+/** Returns a deterministic generator of random numbers from 0 to 1 (mulberry32). */
 export const seeded = (seed: number) => {
   let state = seed;
   return () => {

@@ -1,7 +1,4 @@
-/**
- * Shows that UDP and TCP sockets meet the requirements for every transport, on the loopback
- * interface.
- */
+/** Runs the transport contract tests against UDP and TCP sockets on the loopback interface. */
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { transportContract } from './contract.ts';
 import { ownDiscovery } from './ports.ts';

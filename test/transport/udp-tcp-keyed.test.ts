@@ -1,6 +1,6 @@
 /**
- * Shows that sockets with keys meet the requirements for every transport, and that peers without a
- * key are kept out.
+ * Runs the transport contract tests against sockets with keys, and tests that peers without a valid
+ * key are rejected.
  */
 
 import { once } from 'node:events';
@@ -32,18 +32,20 @@ const open = async (keys: ReturnType<typeof keyring> | undefined) => {
 
 describe('a node with a key', () => {
   test.each([
-    ['without one', undefined],
-    ['with another', keyring(2)],
-  ])('receives no frame from a node %s, and reports that', async (_, keys) => {
+    ['without a key', undefined],
+    ['with a different key', keyring(2)],
+  ])('receives no frames from a node %s, and reports the failed handshake', async (_, keys) => {
     const [one, other] = [await open(keyring(1)), await open(keys)];
     other.port.sendOne(one.port.address, bytesOf('{"let me":"in"}'));
-    await one.ear.until('trouble', () => one.ear.troubles.length > 0);
-    expect(one.ear.troubles[0]).toMatch(/disconnected 127\.0\.0\.1: it did not show the key/);
+    await one.ear.until('an error', () => one.ear.troubles.length > 0);
+    expect(one.ear.troubles[0]).toMatch(
+      /disconnected 127\.0\.0\.1: TLS handshake with the district key failed/,
+    );
     await other.ear.until('a loss', () => other.ear.losses.length > 0);
     expect(one.ear.texts).toEqual([]);
   });
 
-  test('receives frames from a node that uses another of its keys', async () => {
+  test('receives frames from a node that uses another key in its keyring', async () => {
     const [one, other] = [await open(keyring(1, 2)), await open(keyring(2, 1))];
     other.port.sendOne(one.port.address, bytesOf('a word'));
     await one.ear.untilHeard('a word');
@@ -51,7 +53,7 @@ describe('a node with a key', () => {
     await other.ear.untilHeard('an answer');
   });
 
-  test('accepts nothing older than TLS 1.3, and no peer without the key', async () => {
+  test('rejects versions before TLS 1.3 and peers without the key', async () => {
     const { port } = await open(keyring());
     for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
       const socket = connectTls({
@@ -66,7 +68,7 @@ describe('a node with a key', () => {
     }
   });
 
-  test('sends nothing readable to a listener without the key', async () => {
+  test('sends no plaintext to a listener without the key', async () => {
     const { ear, port } = await open(keyring());
     let heard = '';
     const server = createServer((socket) => {
@@ -86,12 +88,14 @@ describe('a node with a key', () => {
     expect(heard).not.toContain('secret');
   });
 
-  test('disconnects a peer that stays silent instead of proving that it has the key', async () => {
+  test('disconnects a peer that never starts the handshake', async () => {
     const { ear, port } = await open(keyring());
     const socket = connect(port.address.port, port.address.host);
     closing.push(() => socket.destroy());
     socket.on('error', () => {}).resume();
     await once(socket, 'close');
-    expect(ear.troubles[0]).toMatch(/did not show the key \(ERR_TLS_HANDSHAKE_TIMEOUT\)/);
+    expect(ear.troubles[0]).toMatch(
+      /TLS handshake with the district key failed \(ERR_TLS_HANDSHAKE_TIMEOUT\)/,
+    );
   });
 });

@@ -1,6 +1,4 @@
-/**
- * Shows what happens to datagrams when the kernel accepts none. The socket is replaced for that.
- */
+/** Tests how datagrams are handled while the kernel accepts none. The socket's `send` is mocked. */
 import { Socket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
 import { SENDING_MAX, SENDING_SPARE_MAX } from '../../transport/limits.ts';
@@ -16,7 +14,7 @@ afterEach(async () => {
 });
 
 /**
- * A multicast group whose datagrams stay pending until the test calls the callbacks in `waiting`.
+ * Opens a multicast group whose sends stay pending until the test calls the callbacks in `waiting`.
  */
 const standing = async () => {
   const { address: host, port } = ownDiscovery();
@@ -38,7 +36,7 @@ const standing = async () => {
   return { send, waiting };
 };
 
-test('a limited number of datagrams is pending, and part of it is reserved for votes', async () => {
+test('the number of pending datagrams is limited, and part of the limit is reserved for votes', async () => {
   const { send, waiting } = await standing();
   send(SENDING_SPARE_MAX + 1_000, true);
   expect(waiting).toHaveLength(SENDING_SPARE_MAX);
@@ -46,7 +44,7 @@ test('a limited number of datagrams is pending, and part of it is reserved for v
   expect(waiting).toHaveLength(SENDING_MAX);
 });
 
-test('every completed send makes room for another, whether or not it succeeded', async () => {
+test('every completed send frees a slot, whether or not it succeeded', async () => {
   const { send, waiting } = await standing();
   send(SENDING_MAX, false);
   const noRoom = Object.assign(new Error('no room'), { code: 'ENOBUFS' });

@@ -1,6 +1,6 @@
 /**
- * Shows how a node handles what only real sockets can cause: taken ports, strangers, slow readers
- * and killed peers.
+ * Tests conditions that occur only with real sockets: ports in use, unknown peers, slow readers and
+ * killed peers.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -26,7 +26,7 @@ const open = async (options: Partial<UdpTcpOptions> = {}) => {
   return { ear, port };
 };
 
-/** A TCP server that is not one of our ports. */
+/** Starts a plain TCP server that does not implement the transport protocol. */
 const stranger = async (accepted: (socket: Socket) => void): Promise<Address> => {
   const server = createServer((socket) => {
     closing.push(() => socket.destroy());
@@ -46,7 +46,7 @@ const connected = async ({ host, port }: Address): Promise<Socket> => {
   return socket;
 };
 
-test('when the TCP port is taken, the node uses and announces the next free one', async () => {
+test('if the TCP port is in use, the node uses and announces the next free port', async () => {
   const discovery = ownDiscovery();
   const nodes = [];
   for (let count = 0; count < 3; count += 1) nodes.push(await open({ discovery }));
@@ -68,12 +68,14 @@ test('nodes on different addresses of one machine can use the same TCP port', as
   expect(other.ear.all.map(({ host }) => host)).toEqual(['127.0.0.7', '127.0.0.7']);
 });
 
-test('an unknown interface is rejected with a list of the existing ones', async () => {
+test('an unknown interface is rejected with a list of the available addresses', async () => {
   const opening = udpTcp({ discovery: ownDiscovery(), interface: '192.0.2.1' }).open(new Ear());
-  await expect(opening).rejects.toThrow(/no interface .* 192\.0\.2\.1; it has .*127\.0\.0\.1/);
+  await expect(opening).rejects.toThrow(
+    /no interface .* 192\.0\.2\.1; available addresses: .*127\.0\.0\.1/,
+  );
 });
 
-test('a datagram of 64 kB is passed on, because the wire checks its length', async () => {
+test('a 64 kB datagram is delivered, because the wire layer checks the length', async () => {
   const discovery = ownDiscovery();
   const { ear } = await open({ discovery });
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
@@ -84,14 +86,14 @@ test('a datagram of 64 kB is passed on, because the wire checks its length', asy
   await ear.untilHeard(text);
 });
 
-test('malformed frames are passed on; a frame without an end costs its sender the connection', async () => {
+test('malformed frames are delivered, but an oversized frame closes the connection', async () => {
   const { ear, port } = await open();
   const [good, bad] = [await connected(port.address), await connected(port.address)];
   good.write('{"half":');
   bad.write(new Uint8Array(FRAME_BYTES_MAX + 1).fill(0x80));
   await once(bad, 'close');
-  await ear.until('trouble', () => ear.troubles.length === 1);
-  expect(ear.troubles[0]).toMatch(/disconnected 127\.0\.0\.1: its frame is longer/);
+  await ear.until('an error', () => ear.troubles.length === 1);
+  expect(ear.troubles[0]).toMatch(/disconnected 127\.0\.0\.1: frame exceeds/);
   good.write('"whole"}\n\u0000\uffff\n');
   await ear.untilHeard('\u0000\uffff');
   expect(ear.texts).toEqual(['{"half":"whole"}', '\u0000\uffff']);
@@ -126,7 +128,7 @@ test('a peer that accepts frames but never acknowledges them is reported as unre
   await ear.untilLost(to, 'unreachable');
 });
 
-test('an invalid address is reported as unreachable and never looked up', async () => {
+test('an invalid address is reported as unreachable without a DNS lookup', async () => {
   const { ear, port } = await open();
   for (const to of [
     { host: 'localhost', port: 6000 },
@@ -138,7 +140,7 @@ test('an invalid address is reported as unreachable and never looked up', async 
   }
 });
 
-test('reconnects to a peer that ends every connection at once are slowed down', async () => {
+test('reconnects back off if a peer resets every connection immediately', async () => {
   const { ear, port } = await open();
   let connections = 0;
   const to = await stranger((socket) => {
@@ -155,7 +157,7 @@ test('reconnects to a peer that ends every connection at once are slowed down', 
   expect(connections).toBeLessThan(12);
 });
 
-/** A process that listens and prints what it receives. */
+/** Source of a process that listens on a TCP port and prints the data that it receives. */
 const LISTENING_PROCESS = `
   const server = require('node:net').createServer((socket) => {
     socket.on('error', () => {}).on('data', (frame) => console.log(String(frame)));
@@ -173,7 +175,7 @@ const listeningProcess = async (): Promise<{
   return { child, address: { host: '127.0.0.1', port: Number(line) } };
 };
 
-test('a killed process is reported as reset at once, then as refused', async () => {
+test('a killed peer is immediately reported as reset, then as refused', async () => {
   const { ear, port } = await open();
   const { child, address } = await listeningProcess();
   port.sendOne(address, bytesOf('hello'));
@@ -200,6 +202,6 @@ test('a missing interface is reported once and has no other effect', async () =>
   });
   closing.push(() => multicast.close());
   expect(ear.troubles).toEqual([]);
-  await ear.until('trouble', () => ear.troubles.length > 0);
-  expect(ear.troubles).toEqual([expect.stringMatching(/from 192\.0\.2\.1 is lost \(.*ENODEV/)]);
+  await ear.until('an error', () => ear.troubles.length > 0);
+  expect(ear.troubles).toEqual([expect.stringMatching(/from 192\.0\.2\.1 failed \(.*ENODEV/)]);
 });

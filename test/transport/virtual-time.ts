@@ -1,4 +1,4 @@
-/** A clock for tests of the simulated network. It advances only when told to. */
+/** A manually advanced clock for tests of the simulated network. */
 export class VirtualTime {
   #nowMs = 0;
   readonly #timers: { atMs: number; fn: () => void }[] = [];

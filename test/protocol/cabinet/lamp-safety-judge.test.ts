@@ -1,4 +1,4 @@
-/** Shows that the safety judge finds each kind of unsafe lamps and reports nothing else. */
+/** Tests that the safety checker reports every kind of violation and has no false positives. */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
@@ -28,7 +28,7 @@ const junction: Intersection = {
   stages: [{ id: 'a', green: ['main'] }],
 };
 
-/** `[second, main, turn, side]`. */
+/** One observation: `[second, main, turn, side]`. */
 type Line = readonly [number, Lamp, Lamp, Lamp];
 
 const judged = (lines: readonly Line[]) => {
@@ -41,10 +41,10 @@ const judged = (lines: readonly Line[]) => {
 
 const dark: Line = [0, 'red', 'red', 'red'];
 
-describe('safe', () => {
+describe('the safety checker accepts', () => {
   test.each<[string, readonly Line[]]>([
     [
-      'a whole cycle',
+      'a full cycle',
       [
         dark,
         [5, 'green', 'greenPermissive', 'red'],
@@ -57,7 +57,7 @@ describe('safe', () => {
       ],
     ],
     [
-      'a turn whose green becomes protected after the traffic that it yields to',
+      'a turn that becomes protected after oncoming traffic has cleared',
       [
         dark,
         [5, 'green', 'greenPermissive', 'red'],
@@ -69,7 +69,7 @@ describe('safe', () => {
       ],
     ],
     [
-      'a protected turn that passes through amber before it yields to traffic that starts',
+      'a protected turn that shows amber and red before oncoming traffic starts',
       [
         dark,
         [5, 'red', 'green', 'red'],
@@ -79,7 +79,7 @@ describe('safe', () => {
       ],
     ],
     [
-      'a turn that has yielded for long when the traffic that it yields to starts',
+      'a turn that became permissive long enough before oncoming traffic starts',
       [
         dark,
         [5, 'red', 'green', 'red'],
@@ -88,11 +88,11 @@ describe('safe', () => {
       ],
     ],
     [
-      'red with amber for two groups that start together',
+      'red-amber for two groups that start together',
       [dark, [5, 'redAmber', 'redAmber', 'red'], [6, 'green', 'greenPermissive', 'red']],
     ],
     [
-      'a journal that begins in the middle of an amber',
+      'a journal that starts during an amber',
       [
         [0, 'amber', 'red', 'red'],
         [1, 'red', 'red', 'red'],
@@ -104,7 +104,7 @@ describe('safe', () => {
       [dark, [5, 'flashingAmber', 'flashingRed', 'dark'], [60, 'red', 'red', 'red']],
     ],
     [
-      'slightly wrong timestamps',
+      'slightly inaccurate timestamps',
       [
         dark,
         [5, 'green', 'red', 'red'],
@@ -118,86 +118,92 @@ describe('safe', () => {
   });
 });
 
-describe('unsafe', () => {
+describe('the safety checker reports', () => {
   test.each<[string, readonly Line[], string]>([
-    ['conflicting greens', [dark, [5, 'green', 'red', 'green']], '5: main green while side green'],
     [
-      'green against amber',
+      'conflicting greens',
+      [dark, [5, 'green', 'red', 'green']],
+      '5: main shows green while side shows green',
+    ],
+    [
+      'a green during a conflicting amber',
       [
         dark,
         [5, 'green', 'red', 'red'],
         [15, 'amber', 'red', 'red'],
         [16, 'amber', 'red', 'green'],
       ],
-      '16: main amber while side green',
+      '16: main shows amber while side shows green',
     ],
     [
-      'a protected turn against those it yields to',
+      'a protected turn against oncoming traffic',
       [dark, [5, 'green', 'greenPermissive', 'red'], [7, 'green', 'green', 'red']],
-      '7: turn green while main green',
+      '7: turn shows green while main shows green',
     ],
     [
-      'those a turn yields to, against its protected amber',
+      'oncoming traffic that starts during the amber of a protected turn',
       [
         dark,
         [5, 'red', 'green', 'red'],
         [10, 'red', 'amber', 'red'],
         [11, 'green', 'amber', 'red'],
       ],
-      '11: turn amber while main green',
+      '11: turn shows amber while main shows green',
     ],
     [
-      'a protected turn that becomes permissive as the traffic starts that it yields to',
+      'a protected turn that becomes permissive as oncoming traffic starts',
       [dark, [5, 'red', 'green', 'red'], [15, 'green', 'greenPermissive', 'red']],
-      '15: main green 0 ms after the green of turn turned permissive without amber, less than 5 s',
+      '15: main shows green 0 ms after the green of turn became permissive without amber, ' +
+        'less than the required 5 s',
     ],
     [
-      'the same with the traffic starting a little later',
+      'a protected turn that becomes permissive shortly before oncoming traffic starts',
       [
         dark,
         [5, 'red', 'green', 'red'],
         [15, 'red', 'greenPermissive', 'red'],
         [17, 'green', 'greenPermissive', 'red'],
       ],
-      '17: main green 2000 ms after the green of turn turned permissive without amber, less than 5 s',
+      '17: main shows green 2000 ms after the green of turn became permissive without amber, ' +
+        'less than the required 5 s',
     ],
     [
-      'permissive green against those it does not yield to',
+      'a permissive green against a group that it does not yield to',
       [dark, [5, 'red', 'greenPermissive', 'green']],
-      '5: side green while turn greenPermissive',
+      '5: side shows green while turn shows greenPermissive',
     ],
     [
-      'flashing amber across flashing amber',
+      'flashing amber on conflicting groups',
       [dark, [5, 'flashingAmber', 'red', 'flashingAmber']],
-      '5: main flashingAmber while side flashingAmber',
+      '5: main shows flashingAmber while side shows flashingAmber',
     ],
     [
-      'green that turns red',
+      'a change from green to red',
       [dark, [5, 'green', 'red', 'red'], [15, 'red', 'red', 'red']],
-      '15: main: green turned red without amber',
+      '15: main: changed from green to red without amber',
     ],
     [
-      'green that turns to flashing',
+      'a change from green to flashing',
       [dark, [5, 'green', 'red', 'red'], [15, 'flashingRed', 'red', 'red']],
-      '15: main: green turned flashingRed without amber',
+      '15: main: changed from green to flashingRed without amber',
     ],
     [
-      'short amber',
+      'a short amber',
       [dark, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [17.9, 'red', 'red', 'red']],
-      '17.9: main: amber lasted 2900 ms, less than 3 s',
+      '17.9: main: amber lasted 2900 ms, less than the minimum of 3 s',
     ],
     [
-      'amber that turns green',
+      'a change from amber to green',
       [dark, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [19, 'green', 'red', 'red']],
-      '19: main: amber turned green without red',
+      '19: main: changed from amber to green without red',
     ],
     [
-      'a minimum green cut short',
+      'a green that is shorter than its minimum',
       [dark, [5, 'green', 'red', 'red'], [9, 'amber', 'red', 'red']],
-      '9: main: green lasted 4000 ms, less than 5 s',
+      '9: main: green lasted 4000 ms, less than the minimum of 5 s',
     ],
     [
-      'short red clearance',
+      'a short red clearance',
       [
         dark,
         [5, 'green', 'red', 'red'],
@@ -205,18 +211,18 @@ describe('unsafe', () => {
         [18, 'red', 'red', 'red'],
         [19, 'red', 'red', 'green'],
       ],
-      '19: side green 1000 ms after main ended, less than 2 s',
+      '19: side shows green 1000 ms after main ended, less than the red clearance of 2 s',
     ],
     [
-      'green straight out of flashing',
+      'a change from flashing to green',
       [dark, [5, 'flashingAmber', 'red', 'red'], [15, 'green', 'red', 'red']],
-      '15: main: flashingAmber turned green without steady red',
+      '15: main: changed from flashingAmber to green without steady red',
     ],
   ])('%s', (_, lines, message) => {
     expect(judged(lines)).toEqual([message]);
   });
 
-  test('undescribed groups and intersections, and groups that are not shown', () => {
+  test('unknown groups, unknown intersections and groups without a lamp state', () => {
     const judge = createJudge([junction]);
     judge.see({ t: 0, intersection: 'j', lamps: { main: 'red', turn: 'red', other: 'green' } });
     judge.see({ t: 1, intersection: 'k', lamps: {} });
@@ -224,16 +230,18 @@ describe('unsafe', () => {
       lines: 2,
       unlisted: 0,
       unsafe: [
-        { t: 0, intersection: 'j', message: 'other shows green, but there is no such group' },
-        { t: 0, intersection: 'j', message: 'side is not shown' },
-        { t: 1, intersection: 'k', message: 'nobody described k' },
+        { t: 0, intersection: 'j', message: 'unknown signal group other shows green' },
+        { t: 0, intersection: 'j', message: 'no lamp state for side' },
+        { t: 1, intersection: 'k', message: 'unknown intersection k' },
       ],
     });
   });
 });
 
 describe('durations', () => {
-  /** `[t, nowMs, lamp of main]`. */
+  /**
+   * Checks observations of the form `[t, nowMs, lamp state of main]` and returns the violations.
+   */
   const seen = (lines: readonly (readonly [number, number | undefined, Lamp])[]) => {
     const judge = createJudge([junction]);
     for (const [t, nowMs, main] of lines) {
@@ -243,7 +251,7 @@ describe('durations', () => {
     return judge.verdict().unsafe.map(({ message }) => message);
   };
 
-  test('are not those of the time of day, which may be corrected', () => {
+  test('are not affected by corrections of the wall clock', () => {
     expect(
       seen([
         [0, 1_000, 'red'],
@@ -254,7 +262,7 @@ describe('durations', () => {
     ).toEqual([]);
   });
 
-  test('are found short by the monotonic clock, whatever the time of day says', () => {
+  test('that are too short on the monotonic clock are reported, regardless of the wall clock', () => {
     expect(
       seen([
         [0, 1_000, 'red'],
@@ -262,13 +270,13 @@ describe('durations', () => {
         [10_000, 11_000, 'amber'],
         [13_000, 13_800, 'red'],
       ]),
-    ).toEqual(['main: amber lasted 2800 ms, less than 3 s']);
+    ).toEqual(['main: amber lasted 2800 ms, less than the minimum of 3 s']);
   });
 
   test.each([
-    ['of an old driver', undefined, undefined],
-    ['of a host that was restarted', 900_000, 50],
-  ])('are those of the time of day for lines %s', (_, before, after) => {
+    ['from an older driver', undefined, undefined],
+    ['from a restarted host', 900_000, 50],
+  ])('fall back to the wall clock for lines %s', (_, before, after) => {
     const lines = (amberMs: number) =>
       [
         [0, before, 'green'],
@@ -276,6 +284,8 @@ describe('durations', () => {
         [10_000 + amberMs, after, 'red'],
       ] as const;
     expect(seen(lines(3_000))).toEqual([]);
-    expect(seen(lines(2_500))).toEqual(['main: amber lasted 2500 ms, less than 3 s']);
+    expect(seen(lines(2_500))).toEqual([
+      'main: amber lasted 2500 ms, less than the minimum of 3 s',
+    ]);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Shows that any bytes are either decoded or rejected without an exception, and that every message
- * survives encoding and decoding.
+ * Tests that arbitrary bytes are decoded or rejected without an exception, and that every message
+ * survives an encoding round trip.
  */
 import { describe, expect, test } from 'vitest';
 import { decode, encode, isOpen, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
@@ -25,7 +25,7 @@ const envelope = {
 const anyMessage = (random: Random, type: MessageType): Message =>
   ({ ...(example(random, messages[type].payload) as object), type }) as Message;
 
-/** Decodes the bytes and checks that there is a result, which can be encoded again. */
+/** Decodes `bytes` and asserts that the result is a short rejection or a serialisable message. */
 const answerTo = (bytes: Uint8Array): string => {
   const decoded = decode(bytes);
   if ('refused' in decoded) {
@@ -40,7 +40,7 @@ const answerTo = (bytes: Uint8Array): string => {
 };
 
 describe.each(types)('%s', (type) => {
-  test('survives encoding and decoding, with its sender and without a newline', () => {
+  test('survives an encoding round trip with its sender, and contains no newline', () => {
     for (let seed = 0; seed < 40; seed += 1) {
       const message = anyMessage(seeded(seed), type);
       const bytes = encode(message, sender);
@@ -62,7 +62,7 @@ describe('decoding never throws', () => {
     }
   });
 
-  test('for messages with any kind of fault', () => {
+  test('for randomly mutated messages', () => {
     let passed = 0;
     for (let round = 0; round < 4000; round += 1) {
       const random = seeded(round);
@@ -89,8 +89,8 @@ describe('decoding never throws', () => {
   });
 
   test.each([
-    ['nested too deeply for any program', '['.repeat(FRAME_BYTES_MAX)],
-    ['nested deeply in an unknown field', deep('extra')],
+    ['with extremely deep nesting', '['.repeat(FRAME_BYTES_MAX)],
+    ['with deep nesting in an unknown field', deep('extra')],
     ['with a number that is out of range', '{"type":"detector.probe","timestamp":1e999}'],
     [
       'with a huge invalid name',
@@ -101,44 +101,48 @@ describe('decoding never throws', () => {
   });
 });
 
-/** A valid message, except for its depth. */
+/** Returns a message that is valid except for its nesting depth. */
 function deep(key: string): string {
   const depth = 100_000;
   const nested = `${'['.repeat(depth)}${']'.repeat(depth)}`;
   return JSON.stringify({ ...envelope, payload: { [key]: 0 } }).replace('0}', `${nested}}`);
 }
 
-describe('rejected are', () => {
+describe('the decoder', () => {
   test.each([
-    ['nothing', '', 'not JSON'],
+    ['empty input', '', 'not JSON'],
     ['text that is not JSON', '{"type":', 'not JSON'],
     ['a value that is not an object', '[]', 'malformed header'],
     ['null', 'null', 'malformed header'],
-    ['a payload that is a list', { payload: [] }, 'malformed header'],
+    ['a payload that is an array', { payload: [] }, 'malformed header'],
     ['a payload that is null', { payload: null }, 'malformed header'],
-    ['a type that is not a text', { type: 7 }, 'malformed header'],
-    ['a counter below zero', { counter: -1 }, 'malformed header'],
-    ['a counter that is not whole', { counter: 1.5 }, 'malformed header'],
-    ['a sender without a name', { sender_id: '' }, 'malformed header'],
-    ['a sender whose name is too long', { sender_id: 'n'.repeat(65) }, 'malformed header'],
+    ['a type that is not a string', { type: 7 }, 'malformed header'],
+    ['a negative counter', { counter: -1 }, 'malformed header'],
+    ['a counter that is not an integer', { counter: 1.5 }, 'malformed header'],
+    ['an empty sender id', { sender_id: '' }, 'malformed header'],
+    ['a sender id that is too long', { sender_id: 'n'.repeat(65) }, 'malformed header'],
     ['XState’s stop event', { type: 'xstate.stop' }, 'unknown type "xstate.stop"'],
     ['XState’s error event', { type: 'xstate.error.actor.x' }, 'unknown type'],
     ['XState’s timer event', { type: 'xstate.after.beat.detector.beating' }, 'unknown type'],
-    ['a fact', { type: 'election.elected' }, 'unknown type'],
-    ['a request', { type: 'lamps.show' }, 'unknown type'],
-    ['the name of an inherited property', { type: 'constructor' }, 'unknown type'],
-    ['a prototype', { type: '__proto__' }, 'unknown type'],
-    ['a payload of another type', { payload: { for: 7 } }, 'malformed detector.alive: /for'],
-  ])('%s', (_, given, reason) => {
+    ['a local event', { type: 'election.elected' }, 'unknown type'],
+    ['an internal request', { type: 'lamps.show' }, 'unknown type'],
+    ['an inherited property name as the type', { type: 'constructor' }, 'unknown type'],
+    ['`__proto__` as the type', { type: '__proto__' }, 'unknown type'],
+    [
+      'a payload field of the wrong type',
+      { payload: { for: 7 } },
+      'malformed detector.alive: /for',
+    ],
+  ])('rejects %s', (_, given, reason) => {
     const text = typeof given === 'string' ? given : JSON.stringify({ ...envelope, ...given });
     expect(decode(utf8.encode(text))).toMatchObject({ refused: expect.stringContaining(reason) });
   });
 
-  test('bytes that are not UTF-8', () => {
+  test('rejects bytes that are not UTF-8', () => {
     expect(decode(Uint8Array.of(0x22, 0xff, 0x22))).toMatchObject({ refused: 'not JSON' });
   });
 
-  test('half a character, because the message is incomplete', () => {
+  test('accepts an escaped lone surrogate', () => {
     const lone = utf8.encode(JSON.stringify({ ...envelope, payload: { for: '\ud800' } }));
     expect(decode(lone)).toMatchObject({ message: { for: '\ud800' } });
   });
@@ -167,7 +171,7 @@ describe('limits on structure and size', () => {
     expect(decodePayload('{"for":"\ufffd"}')).toMatchObject({ message: { for: '\ufffd' } });
   });
 
-  test('the error in a large message is not located', () => {
+  test('a large malformed message is rejected without locating the error', () => {
     expect(decodePayload(`{"for":"${'x'.repeat(5_000)}"}`)).toMatchObject({
       fault: 'payload',
       refused: expect.stringMatching(/^malformed detector.alive: \d+ bytes, too large to locate/),
@@ -175,7 +179,7 @@ describe('limits on structure and size', () => {
   });
 });
 
-test('a payload cannot replace fields of the header', () => {
+test('a payload cannot override header fields', () => {
   const payload = { from: 'n9', type: 'election.vote', group: 'h', incarnation: 9, bytes: 1 };
   const decoded = decode(utf8.encode(JSON.stringify({ ...envelope, payload })));
   expect(decoded).toMatchObject({
@@ -183,7 +187,7 @@ test('a payload cannot replace fields of the header', () => {
   });
 });
 
-test('only messages from before nodes share a group may come from other groups', () => {
+test('only messages that do not require a shared cluster are accepted from other clusters', () => {
   expect(types.filter(isOpen)).toEqual([
     'wire.challenge',
     'wire.proof',

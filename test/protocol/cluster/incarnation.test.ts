@@ -1,4 +1,4 @@
-/** Shows how a process chooses its incarnation number, whatever its clock says. */
+/** Tests how a process chooses its incarnation number, even if its wall clock is wrong. */
 import { expect, test } from 'vitest';
 import {
   INCARNATION_DRAW,
@@ -10,18 +10,18 @@ import {
 const NOW_MS = Date.UTC(2026, 10, 28);
 
 test.each([
-  ['a new store starts with the time of day', { wallMs: NOW_MS }, NOW_MS],
+  ['a new store starts at the wall-clock time', { wallMs: NOW_MS }, NOW_MS],
   [
-    'a store keeps counting after the clock was set back',
+    'the number still increases after the clock is set back',
     { stored: NOW_MS, wallMs: 7 },
     NOW_MS + 1,
   ],
-  ['a clock that was set forward raises the number', { stored: 7, wallMs: NOW_MS }, NOW_MS],
-  ['a reported incarnation is exceeded', { wallMs: 7, known: NOW_MS }, NOW_MS + 1],
+  ['a clock that is set forward raises the number', { stored: 7, wallMs: NOW_MS }, NOW_MS],
+  ['the number exceeds an incarnation that peers report', { wallMs: 7, known: NOW_MS }, NOW_MS + 1],
   ['a reported incarnation below the stored one is ignored', { wallMs: NOW_MS, known: 7 }, NOW_MS],
   ['a clock before 1970 is ignored', { wallMs: -7 }, 0],
   [
-    'a clock far in the future is limited to what others believe',
+    'a clock far in the future is capped at a number that peers accept',
     { wallMs: 8e15 },
     INCARNATION_STEP_MAX,
   ],
@@ -29,7 +29,7 @@ test.each([
   expect(nextIncarnation({ ...origin, draw: 0 })).toBe(life);
 });
 
-test('two incarnations that get the same report hardly ever choose the same number', () => {
+test('two processes that receive the same report rarely choose the same number', () => {
   const lives = [0, 0.25, 0.5, 0.999_999].map((draw) =>
     nextIncarnation({ wallMs: 7, known: 9, draw }),
   );
@@ -38,14 +38,14 @@ test('two incarnations that get the same report hardly ever choose the same numb
   expect(Math.max(...lives)).toBeLessThan(10 + INCARNATION_DRAW);
 });
 
-test('the number of a host that has lost everything is believed, whatever the clocks say', () => {
+test('the number of a host that has lost its store is accepted, however wrong the clocks are', () => {
   const farthest = nextIncarnation({ wallMs: 8e15, draw: 0 });
   expect(farthest - nextIncarnation({ wallMs: 0, draw: 0 })).toBeLessThanOrEqual(
     INCARNATION_STEP_MAX,
   );
 });
 
-test('more than a thousand steps are needed to use up all numbers', () => {
+test('exhausting all numbers takes more than a thousand maximum steps', () => {
   expect(Number.MAX_SAFE_INTEGER / (INCARNATION_STEP_MAX + INCARNATION_DRAW)).toBeGreaterThan(
     1_000,
   );
@@ -56,6 +56,6 @@ test.each([
   [{ incarnation: 1, counter: 9 }, { incarnation: 2, counter: 0 }, false],
   [{ incarnation: 1, counter: 2 }, { incarnation: 1, counter: 1 }, true],
   [{ incarnation: 1, counter: 1 }, { incarnation: 1, counter: 1 }, false],
-])('whether %j is later than %j: %s', (a, b, expected) => {
+])('%j is newer than %j: %s', (a, b, expected) => {
   expect(isLater(a, b)).toBe(expected);
 });

@@ -1,6 +1,6 @@
 /**
- * Shows which keys of the contract a running district may change, and the reasons given for the
- * others.
+ * Tests which keys of the cluster configuration can be changed in a running district, and the
+ * errors for those that cannot.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -16,22 +16,19 @@ const problemsOf = (to: Partial<Timing>, from: Partial<Timing> = {}) =>
     ({ path, message }) => `${path.join('.')}: ${message}`,
   );
 
-describe('a change of the contract', () => {
+describe('a configuration change', () => {
   test.each<[string, Partial<Timing>]>([
-    ['the timeouts for peers and leaders', { heartbeatTimeoutMs: 4000, leaderSilenceMs: 1500 }],
-    ['heartbeats, if both timeouts are long enough', { beatMs: 400 }],
-    ['a longer or a shorter lease', { leaseMs: 1200 }],
-    ['the order of candidates', { placeSpacingMs: 200, electionTimeoutMs: 6000 }],
-    [
-      'values of a timescale, if they are lowered',
-      { rightHorizonMs: 40_000, clockBoundMsMax: 190 },
-    ],
-    ['drift, downwards', { clockDriftPpmMax: 200 }],
+    ['the peer and leader timeouts', { heartbeatTimeoutMs: 4000, leaderSilenceMs: 1500 }],
+    ['the heartbeat interval, if both timeouts are long enough', { beatMs: 400 }],
+    ['the lease duration', { leaseMs: 1200 }],
+    ['the spacing of candidates', { placeSpacingMs: 200, electionTimeoutMs: 6000 }],
+    ['timescale parameters, if they are lowered', { rightHorizonMs: 40_000, clockBoundMsMax: 190 }],
+    ['the maximum clock drift, if it is lowered', { clockDriftPpmMax: 200 }],
   ])('may change %s', (_, to) => {
     expect(problemsOf(to)).toEqual([]);
   });
 
-  test.each(RIGHT_KEYS)('may not raise %s, and the message says what to do instead', (key) => {
+  test.each(RIGHT_KEYS)('may not raise %s, and the error gives the remedy', (key) => {
     const [problem, ...others] = problemsOf({ [key]: lan()[key] + 1 });
     expect(others).toEqual([]);
     expect(problem).toMatch(
@@ -40,34 +37,34 @@ describe('a change of the contract', () => {
   });
 
   test('that changes nothing is rejected', () => {
-    expect(problemsOf({})).toEqual(['timing: nothing differs from what is in force']);
+    expect(problemsOf({})).toEqual(['timing: is identical to the timing in effect']);
   });
 
-  test('may not make heartbeats slower than the timeout that some nodes still have, or than the new one', () => {
+  test('may not make the heartbeat interval too long for either the old or the new timeout', () => {
     const slow = { beatMs: 600, heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
     const said = [
-      /^timing.beatMs: 3 of the slower beats \(600 ms\) .* shorter leaderSilenceMs \(1200 ms\)/,
+      /^timing.beatMs: 3 times the longer heartbeat interval \(600 ms\) .* shorter leaderSilenceMs \(1200 ms\)/,
     ];
     expect(problemsOf(slow)).toEqual(said.map((one) => expect.stringMatching(one)));
     expect(problemsOf({}, slow)).toEqual(said.map((one) => expect.stringMatching(one)));
-    // First the longer timeout, then the slower heartbeat.
+    // Raising the timeout first and the heartbeat interval second is accepted.
     const patient = { heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
     expect(problemsOf(patient)).toEqual([]);
     expect(problemsOf(slow, patient)).toEqual([]);
   });
 
-  test('must lead to a valid contract, and all problems are reported at once', () => {
+  test('must result in a valid configuration, and all problems are reported together', () => {
     const problems = problemsOf({ beatMs: 2000, leaseMs: 5000, rightHorizonMs: 90_000 });
     for (const key of ['beatMs', 'leaderSilenceMs', 'leaseMs', 'rightHorizonMs']) {
       expect(problems.some((problem) => problem.startsWith(`timing.${key}:`))).toBe(true);
     }
   });
 
-  test('is described key by key, with the time at which each takes effect', () => {
+  test('is described key by key, including when each key takes effect', () => {
     const to = { ...lan(), retryMs: 500, beatMs: 300 };
     expect(changesBetween(lan(), to)).toEqual(['beatMs 320 → 300', 'retryMs 600 → 500']);
-    expect(takesEffect('beatMs')).toMatch(/next wait/);
-    expect(takesEffect('leaseMs')).toMatch(/longest there ever was/);
+    expect(takesEffect('beatMs')).toMatch(/next starts the timer/);
+    expect(takesEffect('leaseMs')).toMatch(/longest lease ever configured/);
     for (const key of RIGHT_KEYS) expect(takesEffect(key)).toMatch(/timescale of the next leader/);
   });
 });

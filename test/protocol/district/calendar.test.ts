@@ -1,4 +1,4 @@
-/** Which plans are due on which days, and which hours may not stand side by side. */
+/** Tests which plans are due on which days, and which plan hours conflict. */
 import { describe, expect, test } from 'vitest';
 import { daysOf } from '../../../actors/bus/clock.ts';
 import { clash, dueBy, type Hours } from '../../../protocol/district/calendar.ts';
@@ -10,32 +10,56 @@ const hours = (from: string, to: string, ...days: string[]): Hours => ({
   ...(days.length > 0 && { days }),
 });
 
-describe('a plan is due', () => {
+describe('a plan', () => {
   test.each([
-    ['every day without days', hours('07:00', '09:00'), '2026-12-24', 420, 0],
-    ['until its end, and not at it', hours('07:00', '09:00'), '2026-12-24', 540, undefined],
-    ['on its day of the week', hours('07:00', '09:00', 'thu'), '2026-12-24', 420, 1],
-    ['on no other', hours('07:00', '09:00', 'fri'), '2026-12-24', 420, undefined],
-    ['on holidays', hours('07:00', '09:00', 'holiday'), '2026-12-25', 420, 2],
+    ['without days is due every day', hours('07:00', '09:00'), '2026-12-24', 420, 0],
+    ['is not due at its end time', hours('07:00', '09:00'), '2026-12-24', 540, undefined],
+    ['is due on its day of the week', hours('07:00', '09:00', 'thu'), '2026-12-24', 420, 1],
     [
-      'on a holiday by no day of the week',
+      'is not due on other days of the week',
+      hours('07:00', '09:00', 'fri'),
+      '2026-12-24',
+      420,
+      undefined,
+    ],
+    ['for holidays is due on a holiday', hours('07:00', '09:00', 'holiday'), '2026-12-25', 420, 2],
+    [
+      'for a day of the week is not due on a holiday',
       hours('07:00', '09:00', 'fri'),
       '2026-12-25',
       420,
       undefined,
     ],
-    ['on a holiday of one year alone', hours('07:00', '09:00', 'sat'), '2027-04-03', 420, 1],
-    ['on a date', hours('07:00', '09:00', '12-24', 'thu'), '2026-12-24', 420, 3],
     [
-      'on a date of its year alone',
+      'for a day of the week is due on a date that is a holiday only in another year',
+      hours('07:00', '09:00', 'sat'),
+      '2027-04-03',
+      420,
+      1,
+    ],
+    [
+      'for a date is due on that date',
+      hours('07:00', '09:00', '12-24', 'thu'),
+      '2026-12-24',
+      420,
+      3,
+    ],
+    [
+      'for a date with a year is not due in other years',
       hours('07:00', '09:00', '2026-12-24'),
       '2027-12-24',
       420,
       undefined,
     ],
-    ['beyond the midnight of its day', hours('22:00', '02:00', 'thu'), '2026-12-25', 60, 1],
     [
-      'beyond midnight on no other day',
+      'that spans midnight is still due on the next day',
+      hours('22:00', '02:00', 'thu'),
+      '2026-12-25',
+      60,
+      1,
+    ],
+    [
+      'that spans midnight is not due early on its own day',
       hours('22:00', '02:00', 'thu'),
       '2026-12-24',
       60,
@@ -47,40 +71,50 @@ describe('a plan is due', () => {
   });
 });
 
-test('in the night between two holidays, the hours that began last come first', () => {
+test('in the night between two holidays, the hours that started last take precedence', () => {
   const days = daysOf('2026-12-26', ['12-25', '12-26']);
   const [night, early] = [hours('22:00', '02:00', 'holiday'), hours('01:00', '03:00', 'holiday')];
   expect(dueBy(early, 90, days)).toBeGreaterThan(dueBy(night, 90, days) ?? Infinity);
 });
 
-describe('two plans clash', () => {
+describe('the hours of two plans conflict', () => {
   test.each([
-    [true, 'every day at the same time', hours('07:00', '09:00'), hours('08:00', '10:00')],
-    [true, 'beyond midnight', hours('22:00', '02:00'), hours('01:00', '03:00')],
-    [false, 'one after the other', hours('07:00', '09:00'), hours('09:00', '10:00')],
+    [true, 'overlapping hours on every day', hours('07:00', '09:00'), hours('08:00', '10:00')],
+    [true, 'overlapping hours after midnight', hours('22:00', '02:00'), hours('01:00', '03:00')],
+    [false, 'consecutive hours', hours('07:00', '09:00'), hours('09:00', '10:00')],
     [
       true,
-      'on a common day',
+      'overlapping hours on a common day',
       hours('07:00', '09:00', 'mon', 'tue'),
       hours('08:00', '10:00', 'tue'),
     ],
-    [false, 'on other days', hours('07:00', '09:00', 'mon'), hours('08:00', '10:00', 'tue')],
+    [
+      false,
+      'overlapping hours on different days',
+      hours('07:00', '09:00', 'mon'),
+      hours('08:00', '10:00', 'tue'),
+    ],
     [
       true,
-      'from one day into the next',
+      'the first plan runs into the day of the second',
       hours('22:00', '02:00', 'sun'),
       hours('01:00', '03:00', 'mon'),
     ],
-    [true, 'the other way round', hours('01:00', '03:00', 'mon'), hours('22:00', '02:00', 'sun')],
+    [
+      true,
+      'the second plan runs into the day of the first',
+      hours('01:00', '03:00', 'mon'),
+      hours('22:00', '02:00', 'sun'),
+    ],
     [
       false,
-      'if one names its day more exactly',
+      'one plan has more specific days',
       hours('07:00', '09:00'),
       hours('07:00', '09:00', 'mon'),
     ],
     [
       true,
-      'on a date with its year and without',
+      'the same date with and without a year',
       hours('07:00', '09:00', '12-24'),
       hours('07:00', '09:00', '2026-12-24'),
     ],

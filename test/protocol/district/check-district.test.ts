@@ -1,6 +1,6 @@
 /**
- * Shows that the check of district files never throws and reports every problem with its place, and
- * that a file that passes can be run safely.
+ * Tests that district file validation never throws, reports every problem with its path, and
+ * accepts only files that are safe to run.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -54,7 +54,7 @@ const problemsOf = (value: unknown): string[] => {
     : [];
 };
 
-test('a valid file passes, with the defaults of the contract filled in', () => {
+test('a valid file passes, with defaults filled into the cluster configuration', () => {
   expect(checkDistrict({ ...file(), timing: { beatMs: 300 } })).toMatchObject({
     district: {
       name: 'town',
@@ -77,53 +77,53 @@ const plan = (id: string, from: string, to: string, intersections = ['x']) => ({
   intersections: intersections.map((one) => ({ id: one, offsetS: 0, splits: split })),
 });
 
-describe('reported with its place is', () => {
+describe('validation reports the path of', () => {
   const [a, b, left] = crossroads.groups;
   test.each<[string, Partial<Intersection>, string]>([
     [
       'two conflicting greens in one stage',
       { stages: [{ id: 'A', green: ['a', 'b'] }] },
-      'intersections[0].stages[0].green[1]: b conflicts with a of the same stage',
+      'intersections[0].stages[0].green[1]: b conflicts with a in the same stage',
     ],
     [
       'a protected green that should yield',
       { stages: [{ id: 'A', green: ['a', 'left'] }] },
-      'intersections[0].stages[0].green[1]: left conflicts with a of the same stage',
+      'intersections[0].stages[0].green[1]: left conflicts with a in the same stage',
     ],
     [
-      'a permissive green for a group that yields to nobody',
+      'a permissive green for a group that yields to no other group',
       { stages: [{ id: 'A', green: ['a'], permissive: ['b'] }] },
-      'intersections[0].stages[0].permissive[0]: b conflicts with a of the same stage',
+      'intersections[0].stages[0].permissive[0]: b conflicts with a in the same stage',
     ],
     [
-      'a stage of no group',
+      'a stage without groups',
       { stages: [{ id: 'A', green: [] }] },
-      'intersections[0].stages[0]: lights no group',
+      'intersections[0].stages[0]: has no green signal group',
     ],
     [
-      'a stage of an unknown group',
+      'a stage with an unknown group',
       { stages: [{ id: 'A', green: ['c'] }] },
       'intersections[0].stages[0].green[0]: no group c',
     ],
     [
-      'a group lit twice in one stage',
+      'a group that is listed twice in one stage',
       { stages: [{ id: 'A', green: ['a'], permissive: ['a'] }] },
-      'intersections[0].stages[0].permissive[0]: a is there twice',
+      'intersections[0].stages[0].permissive[0]: a is listed twice',
     ],
     [
-      'two stages of one name',
+      'a duplicate stage id',
       { stages: [crossroads.stages[1], crossroads.stages[1]] as Intersection['stages'] },
-      'intersections[0].stages[1].id: B is there twice',
+      'intersections[0].stages[1].id: duplicate id B',
     ],
     [
-      'two groups of one name',
+      'a duplicate group id',
       { groups: [a, b, left, a] as Intersection['groups'] },
-      'intersections[0].groups[3].id: a is there twice',
+      'intersections[0].groups[3].id: duplicate id a',
     ],
     [
-      'a conflict with itself',
+      'a group that conflicts with itself',
       { conflicts: [['a', 'a']] },
-      'intersections[0].conflicts[0]: a with itself',
+      'intersections[0].conflicts[0]: a is paired with itself',
     ],
     [
       'a conflict with an unknown group',
@@ -133,32 +133,33 @@ describe('reported with its place is', () => {
     [
       'conflicting groups that both flash amber',
       { groups: crossroads.groups.map((one) => ({ ...one, flash: 'amber' as const })) },
-      'intersections[0].groups[1].flash: amber, but so does a, which conflicts',
+      'intersections[0].groups[1].flash: must not be amber, because the conflicting group a also flashes amber',
     ],
     [
-      'more minimum than maximum green',
+      'a minimum green that exceeds the maximum green',
       { groups: crossroads.groups.map((one) => ({ ...one, maxGreenS: 4 })) },
-      'intersections[0].groups[0].minGreenS: 5 s is more than maxGreenS (4 s)',
+      'intersections[0].groups[0].minGreenS: 5 s exceeds maxGreenS (4 s)',
     ],
     [
       'a recall for a group that is served on call',
       { groups: crossroads.groups.map((one) => ({ ...one, onCall: true, recall: 'minimum' })) },
-      'intersections[0].groups[0].recall: contradicts onCall: leave one out',
+      'intersections[0].groups[0].recall: conflicts with onCall; remove one of them',
     ],
     [
-      'a maximum recall of pedestrians',
+      'a maximum recall for pedestrians',
       {
         groups: crossroads.groups.map((one) => ({ ...one, kind: 'pedestrian', recall: 'maximum' })),
       },
-      'intersections[0].groups[0].recall: must be minimum for pedestrians: that is their recall',
+      'intersections[0].groups[0].recall: must be minimum for a pedestrian group (pedestrian recall)',
     ],
     [
-      'both node and nodes',
+      'an intersection with both `node` and `nodes`',
       { nodes: { a: 'n1', b: 'n1', left: 'n1' } },
-      'intersections[0]: needs either node (one serves all groups) or nodes (one for each group)',
+      'intersections[0]: must have either node (one node for all signal groups) ' +
+        'or nodes (one node per signal group)',
     ],
     [
-      'a program of unknown stages',
+      'a program with an unknown stage',
       { programs: [{ id: 'p', offsetS: 0, steps: [{ stage: 'C', greenS: 5 }] }] },
       'intersections[0].programs[0].steps[0].stage: no stage C',
     ],
@@ -166,10 +167,10 @@ describe('reported with its place is', () => {
     expect(problemsOf(file(rest))).toContain(problem);
   });
 
-  test('one node for two intersections, and one name for two', () => {
+  test('a node that serves two intersections, and a duplicate intersection id', () => {
     const intersections = [crossroads, crossroads, { ...crossroads, id: 'y' }];
     expect(problemsOf({ name: 'town', intersections })).toEqual([
-      'intersections[1].id: x is there twice',
+      'intersections[1].id: duplicate id x',
       'intersections[2]: node n1 already serves x',
     ]);
   });
@@ -185,7 +186,7 @@ describe('reported with its place is', () => {
     ]);
   });
 
-  test('plans whose hours are empty, invalid, overlapping, or for a part of the district only', () => {
+  test('plans whose hours are empty, invalid or overlapping, or that cover only part of the district', () => {
     const withPlans = (...plans: unknown[]) => problemsOf({ ...file(), plans });
     expect(withPlans(plan('a', '07:00', '09:30'), plan('b', '22:00', '06:30'))).toEqual([]);
     expect(withPlans(plan('a', '7:00', '24:00'))).toEqual([
@@ -193,15 +194,15 @@ describe('reported with its place is', () => {
       'plans[0].hours.to: must be a time of day, such as 07:30',
     ]);
     expect(withPlans(plan('a', '07:00', '07:00'), plan('b', '08:00', '09:00', []))).toEqual([
-      'plans[0].hours: end when they begin; leave hours out for the whole day',
-      'plans[1].intersections: lacks x; a plan with hours is for all',
+      'plans[0].hours: start and end are equal; omit hours to cover the whole day',
+      'plans[1].intersections: lacks x; a plan with hours must cover all intersections',
     ]);
     expect(withPlans(plan('a', '22:00', '02:00'), plan('b', '01:59', '05:00'))).toEqual([
-      'plans[1].hours: overlap with those of a; one plan at a time',
+      'plans[1].hours: overlap the hours of a; only one plan can be in effect at a time',
     ]);
   });
 
-  test('days of plans that are none, or that two plans share', () => {
+  test('plan days that are invalid or shared by two overlapping plans', () => {
     const problemsWith = (days: readonly string[][], holidays?: string[]) => {
       const hours = (some: string[]) => ({ from: '07:00', to: '09:00', days: some });
       const plans = days.map((some, k) => ({
@@ -218,40 +219,40 @@ describe('reported with its place is', () => {
       'holidays[0]: must be a date such as 12-24 or 2026-12-24',
     ]);
     expect(problemsWith([['holiday']])).toEqual([
-      'plans[0].hours.days: name holidays, but the file lists none as `holidays`',
+      'plans[0].hours.days: includes holiday, but the file lists no `holidays`',
     ]);
     expect(problemsWith([['mon', 'tue'], ['tue']])).toEqual([
-      'plans[1].hours: overlap with those of p0; one plan at a time',
+      'plans[1].hours: overlap the hours of p0; only one plan can be in effect at a time',
     ]);
   });
 
-  test('a time zone that nobody knows, with the one that was probably meant', () => {
+  test('an unknown time zone, with a suggestion', () => {
     const problemOf = (timeZone: string) => problemsOf({ ...file(), timeZone }).join();
     for (const known of ['Europe/Berlin', 'UTC', 'America/Argentina/Buenos_Aires']) {
       expect(problemOf(known)).toBe('');
     }
     expect(problemOf('berlin')).toBe(
-      'timeZone: "berlin" is no time zone of the IANA database; write Europe/Berlin',
+      'timeZone: "berlin" is not an IANA time zone; did you mean Europe/Berlin?',
     );
-    expect(problemOf('New York')).toContain('write America/New_York');
+    expect(problemOf('New York')).toContain('did you mean America/New_York?');
     for (const unknown of ['CEST', '+01:00', 'Europe/Berlin ?', '__proto__']) {
-      expect(problemOf(unknown)).toContain('write one such as Europe/Berlin, or leave it out');
+      expect(problemOf(unknown)).toContain('use a name such as Europe/Berlin, or omit it');
     }
     expect(problemsOf({ ...file(), timeZone: 1 }).join()).toContain('timeZone: must be');
   });
 
-  test('a timing that violates a relation between keys', () => {
+  test('timing values that violate a constraint between keys', () => {
     expect(problemsOf({ ...file(), timing: { beatMs: 900 } })).toContain(
-      'timing.beatMs: at least 4 beats must fit into heartbeatTimeoutMs (is 900)',
+      'timing.beatMs: must not exceed a quarter of heartbeatTimeoutMs (is 900)',
     );
   });
 
-  test('an unknown key of the contract', () => {
+  test('an unknown key in the cluster configuration', () => {
     const problems = problemsOf({ ...file(), timing: { beat: 300 }, discovery: { ports: 1 } });
     expect(problems.sort()).toEqual(['discovery.ports: unknown key', 'timing.beat: unknown key']);
   });
 
-  test('every unknown key, missing key and wrong type, all at once', () => {
+  test('every unknown key, missing key and wrong type in one pass', () => {
     const { amberS: _, ...lacking } = group('a');
     const problems = problemsOf({
       ...file({ groups: [lacking as typeof lacking & { amberS: number }, group('b')] }),
@@ -264,19 +265,19 @@ describe('reported with its place is', () => {
   });
 });
 
-test('a file with more faults than the schema library tells is refused, and nothing is thrown', () => {
+test('a file with more errors than the schema library reports is rejected without an exception', () => {
   const groups = Array.from({ length: 20 }, (_, k) => ({ ...group(`g${k}`), amberS: 'three' }));
   const faulty = { ...file({ groups: groups as never }), timeZone: 7 };
   expect(problemsOf(faulty).length).toBeGreaterThan(5);
 });
 
-describe('for any file', () => {
+describe('for arbitrary input', () => {
   const known = [
     JSON.parse(readFileSync(new URL('../../../districts/arterial.json', import.meta.url), 'utf8')),
     file(),
   ];
 
-  test('the check never throws, and returns problems or a district', () => {
+  test('validation never throws, and returns either problems or a district', () => {
     let passed = 0;
     for (let round = 0; round < 1500; round += 1) {
       const random = seeded(round);
@@ -291,7 +292,7 @@ describe('for any file', () => {
   });
 
   test.each([undefined, null, 7, 'town', [], {}, { intersections: {} }, { intersections: [null] }])(
-    'the check reports %j',
+    'validation rejects %j',
     (value) => {
       expect(problemsOf(value).length).toBeGreaterThan(0);
     },
@@ -308,12 +309,15 @@ describe('the conflict table', () => {
     ['left', false, 'a', false, false],
     ['left', false, 'a', true, false],
     ['left', true, 'b', false, false],
-  ])('%s (permissive: %j) with %s (%j): %j, from both sides', (a, aPerm, b, bPerm, may) => {
-    expect(table.allows(a, aPerm, b, bPerm)).toBe(may);
-    expect(table.allows(b, bPerm, a, aPerm)).toBe(may);
-  });
+  ])(
+    'allows %s (permissive: %j) with %s (permissive: %j): %j, in either order',
+    (a, aPerm, b, bPerm, may) => {
+      expect(table.allows(a, aPerm, b, bPerm)).toBe(may);
+      expect(table.allows(b, bPerm, a, aPerm)).toBe(may);
+    },
+  );
 
-  test('knows conflicts that no yielding resolves', () => {
+  test('distinguishes strict conflicts from those that yielding resolves', () => {
     expect(table.forbids('a', 'b')).toBe(true);
     expect(table.forbids('left', 'a')).toBe(false);
     expect(table.yields('left', 'a')).toBe(true);
@@ -332,7 +336,7 @@ test('a stage lasts at least the longest minimum green plus the longest amber an
   expect(stageSecondsMin({ ...crossroads, groups }, stage)).toBe(16);
 });
 
-test('the problems of a long file are all counted, however many they are', () => {
+test('all problems of a large file are reported', () => {
   const intersections = Array.from({ length: 30 }, (_, k) => ({
     ...crossroads,
     id: `x${k}`,

@@ -1,4 +1,7 @@
-/** Shows how the outside numbers a district, and that nodes never see it. */
+/**
+ * Tests the numbers that identify parts of a district in external systems, and that they do not
+ * affect the description that nodes use.
+ */
 import { describe, expect, test } from 'vitest';
 import { pathText } from '../../../protocol/assert.ts';
 import { digestOf } from '../../../protocol/digest.ts';
@@ -62,14 +65,14 @@ const numbered = changed(({ intersections: [x1], plans: [day] = [] }) => {
   Object.assign(day ?? {}, { number: 16 });
 });
 
-test('nodes get the same description with numbers and names as without', () => {
+test('numbers and names do not change the description that nodes use', () => {
   const [one, other] = [districtOf(numbered), districtOf(plain)];
   expect(one.intersections).toEqual(other.intersections);
   expect(one.intersections.map(digestOf)).toEqual(other.intersections.map(digestOf));
   expect(one.plans).toEqual(other.plans);
 });
 
-test('without numbers in the file everything has its place in its list', () => {
+test('default numbers follow the position of each item in its list', () => {
   const { intersections, plans } = numbersOf(districtOf(plain));
   expect([...plans]).toEqual([
     ['day', 1],
@@ -104,7 +107,7 @@ test('without numbers in the file everything has its place in its list', () => {
   });
 });
 
-test('given numbers count, and nothing else takes them', () => {
+test('explicit numbers are used, and default numbers skip them', () => {
   const { intersections, plans } = numbersOf(districtOf(numbered));
   const x1 = intersections.get('x1');
   expect([x1?.device, x1?.name, intersections.get('x2')?.device]).toEqual([2, 'Main St / 1st', 3]);
@@ -116,45 +119,45 @@ test('given numbers count, and nothing else takes them', () => {
   expect(Object.fromEntries(plans)).toEqual({ day: 16, night: 2 });
 });
 
-describe('refused with its place is', () => {
+describe('validation reports the path of', () => {
   const problemsOf = (change: Change) => {
     const checked = checkDistrict(changed(change));
     return 'problems' in checked
       ? checked.problems.map(({ path, message }) => `${pathText(path)}: ${message}`)
       : [];
   };
-  const end = 'choose another, or leave it out';
+  const end = 'choose another number or omit it';
   test.each<[string, Change, string]>([
     [
-      'an intersection with the number of another',
+      'a duplicate intersection number',
       ({ intersections }) => {
         for (const one of intersections) one.number = 7;
       },
-      `intersections[1].number: 7 is already that of x1; ${end}`,
+      `intersections[1].number: 7 is already used by x1; ${end}`,
     ],
     [
-      'a signal group with the number of another',
+      'a duplicate signal group number',
       ({ intersections: [x1] }) => {
         for (const group of x1?.groups ?? []) group.number = 7;
       },
-      `intersections[0].groups[1].number: 7 is already that of NS; ${end}`,
+      `intersections[0].groups[1].number: 7 is already used by NS; ${end}`,
     ],
     [
-      'a channel of two loops',
+      'a channel that two loops share',
       ({ intersections: [x1] }) => {
         Object.assign(x1?.lanes?.[0] ?? {}, { number: 7, advanceNumber: 7 });
       },
-      `intersections[0].lanes[0].advanceNumber: 7 is already that of north_0; ${end}`,
+      `intersections[0].lanes[0].advanceNumber: 7 is already used by north_0; ${end}`,
     ],
     [
-      'a plan with the number of another',
+      'a duplicate plan number',
       ({ plans = [] }) => {
         for (const plan of plans) plan.number = 7;
       },
-      `plans[1].number: 7 is already that of day; ${end}`,
+      `plans[1].number: 7 is already used by day; ${end}`,
     ],
     [
-      'a number that protocols do not know',
+      'a number outside the range of field protocols',
       ({ intersections: [x1] }) => {
         Object.assign(x1?.groups[0] ?? {}, { number: 256 });
       },

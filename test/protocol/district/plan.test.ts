@@ -1,6 +1,5 @@
 /**
- * Shows that each problem of a plan is reported with its place, and that a plan that passes can be
- * run.
+ * Tests that every problem in a plan is reported with its path, and that valid plans are accepted.
  */
 import { describe, expect, test } from 'vitest';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -44,7 +43,7 @@ const plan = (
   ],
 });
 
-describe('a plan can be run', () => {
+describe('validation accepts a plan', () => {
   test.each<[string, Plan]>([
     [
       'whose splits add up to the cycle',
@@ -63,7 +62,7 @@ describe('a plan can be run', () => {
         { cycleS: 20 },
       ),
     ],
-    ['that leaves a stage out', plan([['A', 40]])],
+    ['that omits a stage', plan([['A', 40]])],
     [
       'whose splits are decimal fractions',
       plan([
@@ -71,13 +70,13 @@ describe('a plan can be run', () => {
         ['B', 20.1],
       ]),
     ],
-    ['of nothing', { id: 'p', cycleS: 40, intersections: [] }],
+    ['without intersections', { id: 'p', cycleS: 40, intersections: [] }],
   ])('%s', (_, given) => {
     expect(checkPlan(given, [crossroads])).toEqual([]);
   });
 });
 
-describe('a plan cannot be run', () => {
+describe('validation rejects a plan', () => {
   test.each<[string, Plan, (string | number)[], RegExp]>([
     [
       'whose splits do not add up to the cycle',
@@ -98,7 +97,7 @@ describe('a plan cannot be run', () => {
       /9.9 s is less than .* \(10 s\)/,
     ],
     [
-      'of unknown stages',
+      'with an unknown stage',
       plan([
         ['A', 20],
         ['C', 20],
@@ -107,15 +106,15 @@ describe('a plan cannot be run', () => {
       /no stage C/,
     ],
     [
-      'with a stage twice',
+      'that lists a stage twice',
       plan([
         ['A', 20],
         ['A', 20],
       ]),
       ['splits', 1, 'stage'],
-      /is planned twice/,
+      /appears twice in the plan/,
     ],
-    ['of unknown intersections', plan([['A', 40]], { id: 'y' }), ['id'], /no intersection y/],
+    ['with an unknown intersection', plan([['A', 40]], { id: 'y' }), ['id'], /no intersection y/],
     [
       'whose offset exceeds the cycle',
       plan([['A', 40]], { offsetS: 40 }),
@@ -129,11 +128,11 @@ describe('a plan cannot be run', () => {
     });
   });
 
-  test('that names an intersection twice', () => {
+  test('that lists an intersection twice', () => {
     const { intersections, ...rest } = plan([['A', 40]]);
     const twice = { ...rest, intersections: [...intersections, ...intersections] };
     expect(checkPlan(twice, [crossroads])).toEqual([
-      { path: ['intersections', 1, 'id'], message: 'is planned twice' },
+      { path: ['intersections', 1, 'id'], message: 'appears twice in the plan' },
     ]);
   });
 });

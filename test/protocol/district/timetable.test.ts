@@ -1,4 +1,7 @@
-/** Timetables that would cut a minimum, an amber or a clearance, or light foes, are found. */
+/**
+ * Tests that validation rejects timetables that shorten a minimum green, an amber or a red
+ * clearance, or that show conflicting greens.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Group, Timetable } from '../../../protocol/district/district.ts';
 import { runsOf, timetableProblems } from '../../../protocol/district/timetable.ts';
@@ -12,7 +15,7 @@ const group = (id: string, rest: Partial<Group> = {}): Group => ({
   redClearanceS: 2,
   ...rest,
 });
-/** A turn `left` that yields to `through`, and `side`, which conflicts with both. */
+/** An intersection where the turn `left` yields to `through`, and `side` conflicts with both. */
 const crossing = (rest: Partial<Group> = {}) => ({
   groups: [group('through'), group('left', rest), group('side')],
   conflicts: [
@@ -28,13 +31,13 @@ const problems = (greens: Timetable['greens'], rest: Partial<Group> = {}) =>
 const through = [{ fromS: 0, untilS: 20 }];
 const side = [{ fromS: 35, untilS: 55 }];
 
-describe('a timetable', () => {
-  test('is sound if every green, amber and clearance has its time', () => {
+describe('timetable validation', () => {
+  test('accepts a timetable in which every green, amber and red clearance has its full duration', () => {
     const left = [
       { fromS: 0, untilS: 20, permissive: true },
       { fromS: 20, untilS: 30 },
     ];
-    // The protected green begins when the oncoming amber and clearance are over.
+    // The protected green starts after the oncoming amber and red clearance have ended.
     expect(problems({ through: [{ fromS: 0, untilS: 15 }], left, side })).toEqual([]);
   });
 
@@ -45,24 +48,28 @@ describe('a timetable', () => {
       {},
     ],
     [
-      'left has 1 s of amber, less than its 3 s',
+      'left has 1 s of amber, less than its required 3 s',
       { left: [{ fromS: 0, untilS: 9, amberS: 1 }] },
       {},
     ],
     ['no group ghost', { ghost: through }, {}],
     [
-      'through is lit or not clear at 24 s, when side is',
+      'through is lit or has not cleared at 24 s, when the conflicting group side is lit',
       { through, side: [{ fromS: 24, untilS: 40 }] },
       {},
     ],
-    ['left is lit or not clear at 0 s, when through is', { through, left: through }, {}],
+    [
+      'left is lit or has not cleared at 0 s, when the conflicting group through is lit',
+      { through, left: through },
+      {},
+    ],
     [
       'left has no red between its amber and the green at 23 s',
       { left: [...through, { fromS: 23, untilS: 30 }] },
       {},
     ],
     [
-      'left loses its protection without amber, when through starts',
+      'left changes from protected to permissive without amber when through starts',
       {
         through: [{ fromS: 20, untilS: 30 }],
         left: [
@@ -73,15 +80,15 @@ describe('a timetable', () => {
       {},
     ],
     [
-      'side is lit or not clear at 58 s, when left is',
+      'side is lit or has not cleared at 58 s, when the conflicting group left is lit',
       { side, left: [{ fromS: 0, untilS: 20 }] },
       { redAmberS: 2 },
     ],
-  ])('%s', (message, greens, rest) => {
+  ])('reports: %s', (message, greens, rest) => {
     expect(problems(greens, rest)).toContain(message);
   });
 
-  test('a green may go on over the end of the cycle, or never end', () => {
+  test('allows a green that wraps around the end of the cycle or never ends', () => {
     const runs = (greens: Timetable['greens'][string]) =>
       runsOf({ cycleS: 60, greens: { a: greens } }, group('a'));
     expect(

@@ -1,6 +1,6 @@
 /**
- * Shows that the default timing is valid, and that differences between contracts are detected and
- * named.
+ * Tests that the default timing is valid, and that differences between cluster configurations are
+ * detected and described.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -18,32 +18,36 @@ const contract = (rest: Partial<Timing> = {}) => ({
   discovery: discoveryDefault,
 });
 
-test('the default timings fulfil all relations', () => {
+test('the default timings satisfy all constraints', () => {
   expect(checkTiming(lan())).toEqual([]);
   expect(checkTiming(loopback())).toEqual([]);
 });
 
 test.each([
-  ['fewer than four heartbeats in T_hb', { beatMs: 751 }, ['beatMs', 'leaderSilenceMs']],
-  ['probes longer than T_hb / 2', { probeTimeoutMs: 751 }, ['probeTimeoutMs']],
+  ['a heartbeat interval longer than T_hb / 4', { beatMs: 751 }, ['beatMs', 'leaderSilenceMs']],
+  ['a probe timeout longer than T_hb / 4', { probeTimeoutMs: 751 }, ['probeTimeoutMs']],
   [
-    'a leader that steps down after two lost heartbeats',
+    'a leader timeout shorter than three heartbeat intervals',
     { leaderSilenceMs: 900, leaseMs: 900 },
     ['leaderSilenceMs'],
   ],
   ['a leader timeout longer than T_hb', { leaderSilenceMs: 3001 }, ['leaderSilenceMs']],
-  ['candidates that do not fit into T_elect', { placeSpacingMs: 600 }, ['placeSpacingMs']],
+  [
+    'a candidate spacing that does not fit into T_elect',
+    { placeSpacingMs: 600 },
+    ['placeSpacingMs'],
+  ],
   ['a lease longer than the leader timeout', { leaseMs: 1201 }, ['leaseMs']],
-  ['a lease without time for a second round', { leaseMs: 600 }, ['retryMs']],
-  ['a discovery time with a single announcement', { joinAnnounceMs: 700 }, ['joinAnnounceMs']],
-] as const)('%s is reported with its place and value', (_, rest, keys) => {
+  ['a lease too short for a retry', { leaseMs: 600 }, ['retryMs']],
+  ['a discovery period with only one announcement', { joinAnnounceMs: 700 }, ['joinAnnounceMs']],
+] as const)('%s is reported with its path and value', (_, rest, keys) => {
   const problems = checkTiming({ ...lan(), ...rest });
   expect(problems.map(({ path }) => path)).toEqual(keys.map((key) => ['timing', key]));
   for (const { message } of problems) expect(message).toMatch(/\(is \d+\)$/);
 });
 
-describe('two contracts', () => {
-  test('have one digest when they are equal, whatever the order of their keys', () => {
+describe('two cluster configurations', () => {
+  test('have the same digest if they are equal, regardless of key order', () => {
     const { timing, discovery } = contract();
     const reversed = Object.fromEntries(Object.entries(timing).reverse()) as Timing;
     expect(contractDigest({ discovery, timing: reversed })).toBe(contractDigest(contract()));
@@ -68,12 +72,12 @@ describe('two contracts', () => {
   });
 });
 
-test('a horizon over which clocks may drift apart too far is reported with the figures', () => {
+test('a horizon that allows too much clock drift is reported with the computed drift', () => {
   expect(checkTiming({ ...lan(), rightHorizonMs: 90_000 })).toEqual([
     {
       path: ['timing', 'clockBoundMsMax'],
       message:
-        'with rightHorizonMs 90000, clocks may drift apart by 180 ms; it must be more than twice that (is 200)',
+        'must be more than twice the 180 ms by which clocks may drift apart with rightHorizonMs 90000 (is 200)',
     },
   ]);
 });
