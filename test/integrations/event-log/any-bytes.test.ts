@@ -1,6 +1,6 @@
 /**
- * Whatever bytes a log has, it is read or rejected with a message, and never ends the program.
- *
+ * Fuzzes the event log readers: any input is either parsed or rejected with a `LogError`, and never
+ * crashes the process.
  * @module-tag long
  */
 import fc from 'fast-check';
@@ -11,7 +11,7 @@ import { asCsv, asEconolite, asEconoliteZ, asMaxtimeXml } from './log-writers.ts
 import { readWritten } from './written-log.ts';
 
 const SEED = 20_261;
-/** Inputs for each seed. */
+/** Number of mutated inputs per seed. */
 const CASES = 20;
 const BEGIN = Date.UTC(2026, 4, 12, 8);
 
@@ -53,7 +53,7 @@ const readOrReject = async (bytes: Uint8Array): Promise<void> => {
   }
 };
 
-test('altered logs are read or rejected', async () => {
+test('mutated logs are either parsed or rejected', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), async (seed) => {
       const random = randomFrom(seed);

@@ -1,4 +1,4 @@
-/** Writes the same events in each format that the readers know. */
+/** Serialises events in each format that the event log readers support. */
 import { deflateSync } from 'node:zlib';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 
@@ -21,7 +21,9 @@ export const asMaxtimeXml = (events: readonly LogEvent[]): string => {
   return `<?xml version="1.0"?>\n<EventResponses><EventResponse>\n${elements.join('\n')}\n</EventResponse></EventResponses>\n`;
 };
 
-/** A file as Econolite's controllers write it. Its tenths of a second count from `begin`. */
+/**
+ * Serialises events as an Econolite `.dat` file. Event times are tenths of a second since `begin`.
+ */
 export const asEconolite = (begin: number, events: readonly LogEvent[]): Buffer => {
   const [, year, month, day, time] = /^(\d+)-(\d+)-(\d+) (.{8})/.exec(isoText(begin)) ?? [];
   const header = [

@@ -1,6 +1,6 @@
 /**
- * The measures of 246,413 real events of three cabinets are, row by row, those that Oregon DOT's
- * `atspm` package computed from them. The events are not part of the repository.
+ * Compares the measures of 246,413 real events from three controllers, row by row, with the output
+ * of Oregon DOT's `atspm` package. The events are not part of the repository.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,13 +17,13 @@ import { ROOT } from '../../source-text.ts';
 const folder = join(ROOT, '../shared/field/hires');
 const isThere = existsSync(folder);
 if (!isThere) {
-  console.warn(`left out: measures of real events (there is no ${folder})`);
+  console.warn(`skipped the measures of real events: ${folder} does not exist`);
 }
 
 const read = async (name: string): Promise<Record<string, unknown>[]> =>
   parquetReadObjects({ file: await asyncBufferFromFile(join(folder, name)), compressors });
 
-/** Floats have 32 bits in the expected files. */
+/** Formats a row for comparison. Numbers are rounded to 32-bit floats, as in the expected files. */
 const textOf = (row: Readonly<Record<string, unknown>>): string => {
   const plain = (value: unknown) => {
     if (value instanceof Date) return value.toISOString();
@@ -33,7 +33,7 @@ const textOf = (row: Readonly<Record<string, unknown>>): string => {
   return columns.map((column) => `${column} ${plain(row[column])}`).join(', ');
 };
 
-describe.skipIf(!isThere)('of real events', () => {
+describe.skipIf(!isThere)('measures of real events', () => {
   const rows = new Map<string, Row[]>(MEASURES.map(({ name }) => [name, []]));
   beforeAll(async () => {
     const log = await survey(join(folder, 'hires_test_data.parquet'), { note: () => {} });
@@ -64,7 +64,7 @@ describe.skipIf(!isThere)('of real events', () => {
     'yellow_red',
     'coordination',
     'timeline',
-  ])('%s is as expected', async (name) => {
+  ])('%s matches the output of atspm', async (name) => {
     const expected = await read(`expected/${name}.parquet`);
     expect((rows.get(name) ?? []).map(textOf).sort()).toEqual(expected.map(textOf).sort());
   });

@@ -1,4 +1,4 @@
-/** What is written in the formats of the field is read back as it was. */
+/** Events round-trip through each of the industry log formats that Greenwave writes. */
 import { expect, test } from 'vitest';
 import { compareEvents, type LogEvent } from '../../../integrations/event-log/log-event.ts';
 import { CSV_HEADER, csvText } from '../../../integrations/event-log/writing/csv-text.ts';
@@ -30,7 +30,7 @@ test('CSV', async () => {
   expect(notes).toEqual([]);
 });
 
-test('MAXTIME XML, in several pieces', async () => {
+test('MAXTIME XML, written in several chunks', async () => {
   const pieces = [maxtimeText(events.slice(0, 9), 1), maxtimeText(events.slice(9), 10)];
   const text = [MAXTIME_BEGIN, ...pieces, MAXTIME_END].join('');
   const { events: read, notes } = await readWritten({ 'log.xml': text }, '12');
@@ -38,7 +38,7 @@ test('MAXTIME XML, in several pieces', async () => {
   expect(notes).toEqual([]);
 });
 
-test('Econolite’s files, one for each hour, which name their cabinet', async () => {
+test('Econolite files, one per hour, with the device id in the file name', async () => {
   const hours = [...new Set(events.map(({ at }) => hourOf(at)))];
   expect(hours).toHaveLength(2);
   const files = hours.map((hour) => {

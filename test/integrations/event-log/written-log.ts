@@ -1,4 +1,4 @@
-/** Reads a log that a test has written to a file, with what is remarked about it. */
+/** Writes log files to a temporary directory, and reads them back with their warnings. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,13 +8,16 @@ import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 
 export interface ReadLog {
   readonly events: LogEvent[];
-  /** Remarks and errors name the file without its folder. */
+  /** The warnings, with the temporary directory removed from file paths. */
   readonly notes: string[];
 }
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
-/** Reads files as one log. Throws `LogError`. */
+/**
+ * Writes the files and reads them as one merged log. Throws `LogError`, with the temporary
+ * directory removed from its message.
+ */
 export const readWritten = async (files: Files, device?: string): Promise<ReadLog> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
   const notes: string[] = [];

@@ -1,4 +1,4 @@
-/** The map of a district has its intersections and links where they are. */
+/** The GeoJSON export contains a district's intersections and links at the correct coordinates. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ interface Feature {
   readonly properties: Readonly<Record<string, unknown>>;
 }
 
-test('points are intersections with groups and plans, and lines are links, in degrees', () => {
+test('intersections are points with their groups and plans, and links are lines, in degrees', () => {
   const { text, count } = geojsonExport(district, { origin: '50, 8' });
   const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
   expect(features).toHaveLength(count);
@@ -28,12 +28,12 @@ test('points are intersections with groups and plans, and lines are links, in de
   });
   const [from, to] = district.intersections;
   const eastM = (to?.position[0] ?? 0) - (from?.position[0] ?? 0);
-  // A degree of longitude has 71.7 km at this latitude.
+  // One degree of longitude is 71.7 km at this latitude.
   expect(second?.geometry.coordinates[0]).toBeCloseTo(8 + eastM / 71_700, 4);
   expect(features.at(-1)?.geometry.type).toBe('LineString');
 });
 
-describe('with a status', () => {
+describe('with a status file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-status-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const written = (text: string) => {
@@ -59,7 +59,7 @@ describe('with a status', () => {
     orders: [{ intersection: 'a1', order: 'stage', of: 'main' }],
   };
 
-  test('intersections have the signals that are green, alarms and orders', () => {
+  test('intersections include their green signal groups, alarms and operator orders', () => {
     const { text } = geojsonExport(district, written(JSON.stringify(status)));
     const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
     const [first, second] = features.map(({ properties }) => properties['now']);
@@ -73,17 +73,23 @@ describe('with a status', () => {
   });
 
   test.each([
-    ['another file', '{}', 'is not what greenwave status --json prints'],
-    ['no JSON', 'group 1', 'is not what greenwave status --json prints'],
-    ['another district', JSON.stringify({ ...status, nodes: [] }), 'it has no node of arterial'],
-  ])('%s is refused by name', (_, text, reason) => {
+    ['unrelated JSON', '{}', 'is not the output of greenwave status --json'],
+    ['invalid JSON', 'group 1', 'is not the output of greenwave status --json'],
+    [
+      'the status of another district',
+      JSON.stringify({ ...status, nodes: [] }),
+      'the status contains no node of arterial',
+    ],
+  ])('%s is rejected with the reason', (_, text, reason) => {
     expect(() => geojsonExport(district, written(text))).toThrow(reason);
   });
 });
 
 test.each([undefined, '', '50', '91,8', '50,8,3', 'north,west'])(
-  'an origin of %s is refused with the remedy',
+  'an origin of %s is rejected with a remedy',
   (origin) => {
-    expect(() => geojsonExport(district, { origin })).toThrow('say where intersection a1 is');
+    expect(() => geojsonExport(district, { origin })).toThrow(
+      'specify the position of intersection a1',
+    );
   },
 );

@@ -1,4 +1,4 @@
-/** What the inspector server keeps, and what it drops first. */
+/** Tests which messages the inspector server's history retains, and which it evicts first. */
 import { describe, expect, test } from 'vitest';
 import { History } from '../../../integrations/inspector/history.ts';
 
@@ -24,7 +24,7 @@ const kept = (history: History): unknown[] => {
   return all;
 };
 
-test('everything is kept in order while there is room', () => {
+test('all messages are retained in order while the history is below its size limit', () => {
   const history = new History(MEGABYTE);
   const said = [actor('d/n/a'), event('d/n/a', 1), snapshot('d/n/a', 'on'), event('d/n/a', 2)];
   for (const bytes of said) expect(history.take('d/n', bytes)).toBeUndefined();
@@ -32,7 +32,7 @@ test('everything is kept in order while there is room', () => {
   expect(history.first).toBe(0);
 });
 
-test('the oldest messages are dropped first, but no definition and no last snapshot', () => {
+test('the oldest messages are evicted first, but definitions and latest snapshots are retained', () => {
   const history = new History(MEGABYTE);
   history.take('d/n', actor('d/n/a'));
   history.take('d/n', snapshot('d/n/a', 'old'));
@@ -83,7 +83,7 @@ describe('a disconnected node', () => {
     expect(JSON.parse(String(history.actor('d/n/a')?.snapshot))).toEqual(said[0]);
   });
 
-  test('loses its definitions when connected nodes need the room', () => {
+  test('has its definitions evicted when connected nodes need the space', () => {
     const history = new History(MEGABYTE);
     history.take('d/gone', actor('d/gone/a', MEGABYTE / 4));
     history.take('d/here', actor('d/here/a', MEGABYTE / 8));
@@ -102,24 +102,36 @@ describe('a disconnected node', () => {
   });
 });
 
-describe('a message is rejected that is', () => {
+describe('an invalid message is rejected:', () => {
   test.each([
-    { what: 'rubbish', said: '{"type":', why: /not JSON/ },
-    { what: 'a number', said: '5', why: /not an object/ },
-    { what: 'nothing', said: 'null', why: /not an object/ },
-    { what: 'another type', said: '{"type":"@xstate.microstep","sessionId":"d/n/a"}', why: /type/ },
-    { what: 'no type', said: '{"sessionId":"d/n/a"}', why: /type/ },
-    { what: 'no actor', said: '{"type":"@xstate.event"}', why: /no actor/ },
-    { what: 'another node’s', said: String(actor('d/m/a')), why: /speaks for d\/m\/a/ },
-    { what: 'a longer name', said: String(actor('d/n2/a')), why: /speaks for/ },
-  ])('$what', ({ said, why }) => {
+    { what: 'malformed JSON', text: '{"type":', why: /not valid JSON/ },
+    { what: 'a number', text: '5', why: /not a JSON object/ },
+    { what: 'null', text: 'null', why: /not a JSON object/ },
+    {
+      what: 'an unknown type',
+      text: '{"type":"@xstate.microstep","sessionId":"d/n/a"}',
+      why: /type/,
+    },
+    { what: 'no type', text: '{"sessionId":"d/n/a"}', why: /type/ },
+    { what: 'no sessionId', text: '{"type":"@xstate.event"}', why: /no sessionId/ },
+    {
+      what: 'an actor of another node',
+      text: String(actor('d/m/a')),
+      why: /another node's actor: d\/m\/a/,
+    },
+    {
+      what: 'an actor of a node whose id has the same prefix',
+      text: String(actor('d/n2/a')),
+      why: /another node's actor/,
+    },
+  ])('$what', ({ text, why }) => {
     const history = new History(MEGABYTE);
-    expect(history.take('d/n', Buffer.from(said))).toMatch(why);
+    expect(history.take('d/n', Buffer.from(text))).toMatch(why);
     expect(history.end).toBe(0);
     expect(history.actors()).toEqual([]);
   });
 
-  test('definitions beyond the memory limit are rejected', () => {
+  test('definitions that exceed the size limit are rejected', () => {
     const history = new History(MEGABYTE);
     expect(history.take('d/n', actor('d/n/a', MEGABYTE / 3))).toBeUndefined();
     expect(history.take('d/n', actor('d/n/b', MEGABYTE / 3))).toMatch(/too many actors/);

@@ -1,7 +1,7 @@
 /**
- * The alert rules and the dashboard in `docs/metrics` use metrics that exist, there is an alert for
- * each row of "Somebody has to go there", and each alert fires when it should, by Prometheus's own
- * `promtool`.
+ * Checks the alert rules and the dashboard in `docs/metrics`: they use only existing metrics, every
+ * alarm in `docs/alarms.md` that requires a site visit has an alert, and each alert fires as
+ * expected under `promtool`.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,14 +12,15 @@ import { alarmTable } from '../../../protocol/alarms.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
 
-if (!promtool) console.log('left out: what promtool says of the alert rules; it is not installed');
+if (!promtool)
+  console.log('skipped the promtool checks of the alert rules: promtool is not installed');
 
 const read = (name: string) => readFileSync(join(ROOT, 'docs', name), 'utf8');
 const rules = read('metrics/alerts.yml');
 const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = '']) => name);
 
 test.each(['metrics/alerts.yml', 'metrics/dashboard.json'])(
-  '%s names metrics and alarms that exist',
+  '%s refers only to existing metrics and alarms',
   (file) => {
     const text = read(file);
     const names = new Set(text.match(/greenwave_\w+/g));
@@ -33,7 +34,7 @@ test.each(['metrics/alerts.yml', 'metrics/dashboard.json'])(
   },
 );
 
-test('each row of "Somebody has to go there" names its alert', () => {
+test('every alarm that requires a site visit refers to an existing alert', () => {
   const [, part = ''] = read('alarms.md').split('## Somebody has to go there');
   const rows = (part.split('\n## ')[0] ?? '').split('\n').filter((line) => line.startsWith('| `'));
   expect(rows.length).toBeGreaterThan(5);
@@ -44,7 +45,7 @@ test('each row of "Somebody has to go there" names its alert', () => {
 const node = 'district="d", node="n1", intersection="x1"';
 const lamps = 'district="d", intersection="x1"';
 
-/** What goes wrong in each trial. A number before the name is a value that stays. */
+/** The input series that trigger each alert. A leading number gives the series a constant value. */
 const trouble: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],
@@ -53,7 +54,7 @@ const trouble: Readonly<Record<string, readonly string[]>> = {
   NodeDown: [`greenwave_node_up{${node}}`],
   LampDriverDown: [`greenwave_lamp_driver_up{${lamps}}`],
   LampsFlashing: [`greenwave_lamps_flashing{${lamps}}`, `0 greenwave_lamps_latched{${lamps}}`],
-  // Two nodes miss the same one, and there is one alert.
+  // Two nodes report the same lost peer, which must raise only one alert.
   NodeLost: [
     `greenwave_alarm{${node}, alarm="nodeLost", about="n3"}`,
     'greenwave_alarm{district="d", node="n2", intersection="x2", alarm="nodeLost", about="n3"}',
@@ -63,7 +64,10 @@ const trouble: Readonly<Record<string, readonly string[]>> = {
   HostBusy: [`greenwave_event_loop_lateness_seconds{${node}, process="node"}`],
 };
 
-/** Nothing is wrong in the first minute. Down is 0, and all other trouble is 1. */
+/**
+ * Builds a series that is healthy in the first minute and faulty afterwards. The faulty value is 0
+ * for `_up` metrics and 1 for all others.
+ */
 const seriesOf = (text: string) => {
   const [, fixed, series = ''] = /^(?:(\d) )?(.*)$/.exec(text) ?? [];
   const isUp = /_up\{/.test(series);
@@ -71,7 +75,7 @@ const seriesOf = (text: string) => {
   return { series, values };
 };
 
-test('there is a trial of each alert', () => {
+test('every alert has a test case', () => {
   expect(
     Object.keys(trouble)
       .map((name) => `Greenwave${name}`)
@@ -79,7 +83,7 @@ test('there is a trial of each alert', () => {
   ).toEqual([...alerts].sort());
 });
 
-test.skipIf(!promtool)('each alert is silent at first, and fires when the trouble lasts', () => {
+test.skipIf(!promtool)('each alert is inactive at first, and fires when the fault persists', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-rules-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(ROOT, 'docs/metrics/alerts.yml');
@@ -97,8 +101,8 @@ test.skipIf(!promtool)('each alert is silent at first, and fires when the troubl
       promql_expr_test: [firing(name, 0, 0), firing(name, 30, 1)],
     })),
   };
-  // Every JSON text is YAML.
-  const trial = join(folder, 'trials.yml');
+  // JSON is valid YAML.
+  const trial = join(folder, 'tests.yml');
   writeFileSync(trial, JSON.stringify(trials));
   expect(runPromtool(['check', 'rules', file])).toContain(`${alerts.length} rules found`);
   expect(runPromtool(['test', 'rules', trial])).toContain('SUCCESS');

@@ -1,4 +1,4 @@
-/** What Prometheus reads of a host: names, labels and values, in its own format. */
+/** Tests the metric names, labels and values that a host exposes in the Prometheus text format. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -81,19 +81,19 @@ test.each([
   `greenwave_messages_rejected_total{${at},reason="forged"} 5`,
   `greenwave_event_loop_lateness_seconds{${at},process="node"} 0.012`,
   'greenwave_process_cpu_seconds_total{district="arterial",node="",intersection="a1",process="lamps"} 1.5',
-])('it says %s', (line) => {
+])('the output contains %s', (line) => {
   expect(written.split('\n')).toContain(line);
 });
 
-test('a lamp driver of several intersections is one process', () => {
+test('a lamp driver that serves several intersections is reported as one process', () => {
   expect(written.match(/_cpu_seconds_total\{.*process="lamps"/g)).toHaveLength(1);
 });
 
-test.skipIf(!promtool)('Prometheus has nothing to say against the names', () => {
+test.skipIf(!promtool)('promtool reports no problems with the metrics', () => {
   expect(runPromtool(['check', 'metrics'], written)).toBe('');
 });
 
-test('the manual has a row for each metric and each kind of alarm', () => {
+test('docs/metrics.md has a row for each metric and each alarm type', () => {
   const page = readFileSync(join(ROOT, 'docs/metrics.md'), 'utf8');
   const common = ['district', 'node', 'intersection'];
   const rows = Object.entries(metricTable).map(([name, { labels, help }]) => {

@@ -1,4 +1,4 @@
-/** Prometheus's own programs, where they are installed. */
+/** Finds the Prometheus executables on `PATH`, if they are installed. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -9,11 +9,11 @@ const onPath = (name: string): string | undefined =>
     .map((folder) => join(folder, name))
     .find((path) => existsSync(path));
 
-/** Checks metrics and rules. */
+/** Path of `promtool`, which validates metrics and rules. */
 export const promtool = onPath('promtool');
-/** The server. */
+/** Path of the Prometheus server. */
 export const prometheus = onPath('prometheus');
 
-/** What `promtool` prints. Throws with its complaints when it finds a mistake. */
+/** Runs `promtool` and returns its output. Throws with its error output if validation fails. */
 export const runPromtool = (args: readonly string[], input = ''): string =>
   execFileSync(promtool ?? 'promtool', args, { input, encoding: 'utf8' });

@@ -1,4 +1,4 @@
-/** Proves what is read from a SUMO configuration. */
+/** Tests the parsing of SUMO configuration files. */
 import { expect, test } from 'vitest';
 import { readSumoConfig } from '../../../integrations/sumo/config.ts';
 import { SumoError } from '../../../integrations/sumo/error.ts';
@@ -6,7 +6,7 @@ import { SumoError } from '../../../integrations/sumo/error.ts';
 const configured = (...options: string[]) =>
   readSumoConfig(`<configuration>\n<input>${options.join('')}</input>\n</configuration>`);
 
-test('the network, the additional files and the times are read', () => {
+test('the network, the additional files and the begin and end times are parsed', () => {
   expect(
     configured(
       '<net-file value="town.net.xml"/>',
@@ -23,7 +23,7 @@ test('the network, the additional files and the times are read', () => {
   });
 });
 
-test('SUMO’s short option names are accepted, and a run has an end only where one is set', () => {
+test('SUMO’s short option names are accepted, and an end time of -1 means no end', () => {
   expect(configured('<n value="x.net.xml"/>', '<a value="d.xml"/>', '<e value="-1"/>')).toEqual({
     values: expect.any(Map),
     network: 'x.net.xml',
@@ -33,7 +33,7 @@ test('SUMO’s short option names are accepted, and a run has an end only where 
   });
 });
 
-test('a value is in `value`, in `v` or the element’s text, and may have variables', () => {
+test('a value can be given in `value`, in `v` or as text content, and can contain variables', () => {
   const options = [
     `<net-file v="\${TOWN}.net.xml"/>`,
     '<end>\n 0:10:00 </end>',
@@ -47,7 +47,7 @@ test('a value is in `value`, in `v` or the element’s text, and may have variab
   });
 });
 
-test('a value is the same as CDATA, with references, and as in a URL', () => {
+test('CDATA sections, character references and percent-encoding are decoded', () => {
   const text = `<configuration><!-- <n v="x"/> --><n><![CDATA[my town.xml]]></n><r v="a&#46;xml"/><a v="S%C3%BCd%20b.xml"/></configuration>`;
   expect(readSumoConfig(text)).toMatchObject({
     network: 'my town.xml',
@@ -56,7 +56,7 @@ test('a value is the same as CDATA, with references, and as in a URL', () => {
   });
 });
 
-test('names are parted by commas alone', () => {
+test('file names are separated only by commas', () => {
   const { additional } = configured(
     '<n v="x"/>',
     '<additional-files value="my types.xml, b.xml"/>',
@@ -65,10 +65,10 @@ test('names are parted by commas alone', () => {
 });
 
 test.each([
-  ['<configuration><input></input></configuration>', 'it names no network'],
-  ['<configuration><n value="x"/>', 'line 1: the file is cut off, inside <configuration>'],
-  ['<configuration><n value="x"/><begin value="soon"/></configuration>', 'its begin is “soon”'],
-])('a configuration with %s is rejected with the reason', (text, message) => {
+  ['<configuration><input></input></configuration>', 'the configuration specifies no network'],
+  ['<configuration><n value="x"/>', 'line 1: the file is truncated inside <configuration>'],
+  ['<configuration><n value="x"/><begin value="soon"/></configuration>', 'option begin is “soon”'],
+])('the configuration %s is rejected with the reason', (text, message) => {
   expect(() => readSumoConfig(text)).toThrow(SumoError);
   expect(() => readSumoConfig(text)).toThrow(message);
 });

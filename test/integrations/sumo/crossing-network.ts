@@ -1,4 +1,4 @@
-/** Makes a scenario with sidewalks, crossings and bicycle lanes, by SUMO's own netgenerate. */
+/** Generates a scenario with sidewalks, crossings and bicycle lanes, using SUMO's netgenerate. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { findSumo } from '../../../integrations/sumo/program.ts';
 
-/** One crossroads, `A0`. `routes`: the elements of its route file. */
+/**
+ * Generates a scenario with one intersection, `A0`, and returns its configuration file. `routes`
+ * are the elements of the route file.
+ */
 export const makeCrossing = (routes: readonly string[], endS: number): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-crossing-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,4 @@
-/** Proves where detectors are placed, and what their file contains. */
+/** Tests the placement of detectors, and the content of the generated detector file. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type ApproachLane, approachLanes } from '../../../integrations/sumo/approach.ts';
 import { areaSites, detectorsFile, loopSites } from '../../../integrations/sumo/detectors.ts';
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 
 describe('approach lanes', () => {
-  test('are the lanes that end at a stop line, except those of pedestrians', () => {
+  test('are the lanes that end at a stop line, excluding pedestrian lanes', () => {
     expect(lanes.map(({ intersection, id }) => `${intersection} ${id}`)).toEqual([
       'west ew2_0',
       'west south_0',
@@ -25,27 +25,27 @@ describe('approach lanes', () => {
     ]);
   });
 
-  test('know the groups that their vehicles may need', () => {
+  test('list the signal groups that their vehicles can use', () => {
     const groups = new Map(lanes.map((one) => [one.id, one.groups]));
     expect(groups.get('in_0')).toEqual(['W-r', 'W-s']);
     expect(groups.get('in_1')).toEqual(['W-s']);
   });
 
-  test('continue upstream through junctions without signals, and end where ways merge', () => {
+  test('extend upstream through unsignalised junctions, and end at a merge', () => {
     const ways = new Map(lanes.map((one) => [one.id, one]));
     expect(ways.get('ew2_0')?.stretches.map(({ lane, endM }) => [lane.id, endM])).toEqual([
       ['ew2_0', 0],
       ['ew1_0', 138],
     ]);
     expect(ways.get('ew2_0')?.reachM).toBe(200);
-    // Two lanes lead into it.
+    // Two lanes merge into we2_0.
     expect(ways.get('we2_0')?.stretches.map(({ lane }) => lane.id)).toEqual(['we2_0']);
     expect(ways.get('we2_0')?.reachM).toBe(138);
   });
 });
 
 describe('loops', () => {
-  test('reach ten metres upstream from the stop line where the lane is for bicycles', () => {
+  test('extend ten metres upstream from the stop line on bicycle lanes', () => {
     const stretches = (one: ApproachLane) =>
       one.stretches.map((part) => ({ ...part, lane: { ...part.lane, kind: 'bicycle' as const } }));
     const cycling = lanes.map((one) => ({ ...one, stretches: stretches(one) }));
@@ -54,7 +54,7 @@ describe('loops', () => {
     expect(detectorsFile(site ? [site] : [], [])).toContain('pos="180" length="9.9"');
   });
 
-  test('lie at each stop line, and five seconds upstream of it', () => {
+  test('are placed at each stop line, and five seconds upstream of it', () => {
     const at = (lane: string) =>
       loopSites(lanes)
         .filter((site) => site.lanes.includes(lane))
@@ -89,11 +89,11 @@ describe('loops', () => {
     const distances = (lanes: readonly ApproachLane[]) =>
       loopSites(lanes).flatMap(({ place, distanceM }) => (place === 'advance' ? [distanceM] : []));
 
-    test('lie side by side in all lanes of a street', () => {
+    test('are aligned across all lanes of a street', () => {
       expect(distances([way('a', [[200, false]]), way('b', [[40, false]])])).toEqual([26, 26]);
     });
 
-    test('lie after a place where others join, unless that is too near', () => {
+    test('are placed downstream of a merge, unless the merge is too close to the stop line', () => {
       const from = (lengthM: number) => [
         way('a', [
           [lengthM, true],
@@ -104,13 +104,13 @@ describe('loops', () => {
       expect(distances(from(15))).toEqual([50]);
     });
 
-    test('lie after the first metres of a long lane, where trips begin', () => {
+    test('are placed beyond the first metres of a long lane, where vehicles are inserted', () => {
       expect(distances([way('a', [[50, false]])])).toEqual([36]);
       expect(distances([way('a', [[20, false]])])).toEqual([19.9]);
     });
   });
 
-  test('that serve several lanes exist once, with the groups of all of them', () => {
+  test('that serve several lanes are created once, with the groups of all those lanes', () => {
     const lane = { id: 'far_0', kind: 'vehicle', lengthM: 300, speedMps: 20, shape: [] } as const;
     const pocket = (id: string, group: string): ApproachLane => ({
       intersection: 'x',
@@ -144,7 +144,7 @@ describe('loops', () => {
     ]);
   });
 
-  test('lie at the start of the known way if that is short', () => {
+  test('are placed at the start of a very short approach', () => {
     const lane = { id: 'short_0', kind: 'vehicle', lengthM: 1, speedMps: 10, shape: [] } as const;
     const short = {
       intersection: 'x',
@@ -159,7 +159,7 @@ describe('loops', () => {
   });
 });
 
-test('the file names each detector with its lane and position, and makes none write output', () => {
+test('the detector file lists each detector with its lane and position, and disables its output', () => {
   const sites = loopSites(lanes.filter(({ id }) => id === 'south_0'));
   const text = detectorsFile(sites, []);
   expect(text.split('\n')).toEqual([

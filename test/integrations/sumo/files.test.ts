@@ -1,4 +1,4 @@
-/** Proves which files a scenario of unknown origin may name, and how long they may be. */
+/** Tests the path and size restrictions on the files of an untrusted scenario. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -33,7 +33,7 @@ const additional = (content: string): string => {
 };
 
 describe('a scenario', () => {
-  test('may name files in its folder, and in folders below', async () => {
+  test('may reference files in its directory and in subdirectories', async () => {
     mkdirSync(join(folder, 'below'));
     cpSync(network, join(folder, 'below', 'town.net.xml'));
     const file = scenario('<n value="x"/>', '<tripinfo-output value="below/trips.xml"/>');
@@ -44,20 +44,25 @@ describe('a scenario', () => {
   });
 
   test.each([
-    ['a network of elsewhere', '<net-file value="../town.net.xml"/>'],
-    ['a list with one of elsewhere', '<additional-files value="more.xml, ../../etc/more.xml"/>'],
-    ['what SUMO is to write elsewhere', '<tripinfo-output value="/etc/cron.d/trips"/>'],
-    ['a host to which SUMO is to send results', '<summary value="example.org:80"/>'],
-    ['a place of elsewhere in the short form', '<summary-output v="../summary.xml"/>'],
-    ['a place of elsewhere as text', '<log>../log.txt</log>'],
-    ['a folder of elsewhere, with a backslash', '<save-state.prefix value="..\\\\state"/>'],
-  ])('that names %s is rejected, with the name', async (_, option) => {
+    ['a network outside its directory', '<net-file value="../town.net.xml"/>'],
+    [
+      'a list with one file outside its directory',
+      '<additional-files value="more.xml, ../../etc/more.xml"/>',
+    ],
+    ['an output file outside its directory', '<tripinfo-output value="/etc/cron.d/trips"/>'],
+    ['a network host as an output', '<summary value="example.org:80"/>'],
+    ['an outside path in the short attribute `v`', '<summary-output v="../summary.xml"/>'],
+    ['an outside path as text content', '<log>../log.txt</log>'],
+    ['an outside directory with a backslash', '<save-state.prefix value="..\\\\state"/>'],
+  ])('that references %s is rejected with the option name', async (_, option) => {
     const refused = expect(readScenario(scenario(option))).rejects;
     await refused.toThrow(SumoError);
-    await refused.toThrow(/town\.sumocfg: it names what is outside of its folder: <[\w.-]+ value=/);
+    await refused.toThrow(
+      /town\.sumocfg: options reference files outside the scenario's directory: <[\w.-]+ value=/,
+    );
   });
 
-  test('may name what is in the folder that the user gives', async () => {
+  test('may reference files in the directory given by --reach', async () => {
     cpSync(network, join(around, 'other.net.xml'));
     const above = '<net-file value="../other.net.xml"/>';
     const read = await readScenario(scenario(above), { reach: around });
@@ -67,7 +72,7 @@ describe('a scenario', () => {
   });
 
   test.each(['town.rou.xml', 'more.xml'])(
-    'whose vehicle types write elsewhere is rejected: in %s',
+    'whose vehicle types write outside its directory is rejected: in %s',
     async (name) => {
       const param = '<param key="device.ssm.file" value="/etc/ssm.xml"/>';
       writeFileSync(join(folder, name), `<routes>\n<vType id="a">${param}</vType></routes>`);
@@ -78,26 +83,28 @@ describe('a scenario', () => {
     },
   );
 
-  test('is rejected with all outside names at once', async () => {
+  test('is rejected with all outside paths in one message', async () => {
     const file = scenario('<route-files value="/a.xml"/>', '<log value="../b.log"/>');
     await expect(readScenario(file)).rejects.toThrow(
-      'outside of its folder: <route-files value="/a.xml"/>, <log value="../b.log"/>',
+      `outside the scenario's directory: <route-files value="/a.xml"/>, <log value="../b.log"/>`,
     );
   });
 
-  test('that leaves its folder by a symbolic link is rejected', async () => {
+  test('that escapes its directory through a symbolic link is rejected', async () => {
     cpSync(network, join(around, 'other.net.xml'));
     symlinkSync(join(around, 'other.net.xml'), join(folder, 'linked.net.xml'));
     const file = scenario('<net-file value="linked.net.xml"/>');
-    // The shorter name, which depends on where the clone is.
+    // The message suggests the shorter of the relative and absolute paths, which depends on the
+    // location of the checkout.
     const nearby = relative('', around);
     const reach = nearby.length < around.length ? nearby : around;
     await expect(readScenario(file)).rejects.toThrow(
-      `${file}: it names what is outside of its folder: <net-file value="linked.net.xml"/>; if you trust it, add --reach ${reach}`,
+      `${file}: options reference files outside the scenario's directory: ` +
+        `<net-file value="linked.net.xml"/>; if you trust the scenario, add --reach ${reach}`,
     );
   });
 
-  test('that writes through a symbolic link is rejected, also if there is no file yet', async () => {
+  test('that writes through a symbolic link is rejected, even if the target does not exist yet', async () => {
     symlinkSync(around, join(folder, 'out'));
     symlinkSync(join(around, 'new.xml'), join(folder, 'trips.xml'));
     for (const name of ['out/trips.xml', 'trips.xml']) {
@@ -107,7 +114,7 @@ describe('a scenario', () => {
     }
   });
 
-  test('that hides where it writes is rejected: SUMO reads names as in URLs', async () => {
+  test('that percent-encodes an outside path is rejected, because SUMO decodes paths', async () => {
     const file = scenario('<tripinfo-output value="%2e%2e/trips.xml"/>');
     await expect(readScenario(file)).rejects.toThrow('<tripinfo-output value="../trips.xml"/>');
   });
@@ -120,7 +127,7 @@ describe('a scenario', () => {
     ],
     ['<include href="../a.xml"/>'],
     ['<include href="below/b.xml"/>'],
-  ])('with %s is rejected, in an additional file and in the network', async (element) => {
+  ])('with %s is rejected, both in an additional file and in the network', async (element) => {
     mkdirSync(join(folder, 'below'));
     writeFileSync(
       join(folder, 'below', 'b.xml'),
@@ -131,22 +138,22 @@ describe('a scenario', () => {
     await expect(readScenario(scenario())).rejects.toThrow(/\/a.xml, which is|includes below/);
   });
 
-  test('whose detectors write outside is rejected, with the line', async () => {
+  test('whose detectors write outside its directory is rejected with the line number', async () => {
     const detector = '\n<e1Detector id="a" lane="x" pos="1" freq="9" file="../../.profile"/>';
     await expect(readScenario(scenario(additional(detector)))).rejects.toThrow(
-      `${join(folder, 'more.xml')}: line 2: <e1Detector> names ../../.profile`,
+      `${join(folder, 'more.xml')}: line 2: <e1Detector> references ../../.profile`,
     );
   });
 
-  test('that is a network of any length is named as such', async () => {
+  test('that is actually a network is reported as one, regardless of its size', async () => {
     const file = join(folder, 'long.net.xml');
     writeFileSync(file, `<net>${' '.repeat(CONFIG_BYTES_MAX)}</net>`);
-    await expect(readScenario(file)).rejects.toThrow('it is a network; name the scenario');
+    await expect(readScenario(file)).rejects.toThrow('the file is a network; specify the scenario');
   });
 
-  test('with a configuration that is far too long is not read', async () => {
+  test('whose configuration exceeds the size limit is rejected', async () => {
     const file = scenario(' '.repeat(CONFIG_BYTES_MAX));
-    await expect(readScenario(file)).rejects.toThrow(/no configuration is longer than/);
+    await expect(readScenario(file)).rejects.toThrow(/but a configuration may have at most/);
   });
 });
 
@@ -154,7 +161,7 @@ describe('additional files', () => {
   const program = (light: string) =>
     `<tlLogic id="${light}" programID="mine"><phase duration="9" state="G"/></tlLogic>`;
 
-  test('have the programs of those that they include, in their place', async () => {
+  test('load the programs of included files at the position of the include', async () => {
     mkdirSync(join(folder, 'below'));
     const included = `<additional>${program('b')}<include href="c.xml"/></additional>`;
     writeFileSync(join(folder, 'below', 'b.xml'), included);
@@ -165,12 +172,14 @@ describe('additional files', () => {
     expect(lights).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  test('that include each other are rejected', async () => {
+  test('with circular includes are rejected', async () => {
     const file = scenario(additional('<include href="more.xml"/>'));
-    await expect(readScenario(file)).rejects.toThrow('more.xml: line 1: files include each other');
+    await expect(readScenario(file)).rejects.toThrow(
+      'more.xml: line 1: includes are nested more than',
+    );
   });
 
-  test('may have shapes of any real length', async () => {
+  test('may contain very long shapes', async () => {
     const shape = '1234.56,6543.21 '.repeat(20_000);
     const file = scenario(additional(`<poly id="sea" shape="${shape}"/>${program('a')}`));
     expect((await readScenario(file)).roads.programs.at(-1)?.id).toBe('mine');
@@ -184,15 +193,18 @@ test('a scenario for SUMO’s mesoscopic model is rejected, but its programs can
 });
 
 test.each([
-  ['across two pieces', ' '.repeat(65_530), ''],
+  ['across a chunk boundary', ' '.repeat(65_530), ''],
   ['with a character reference', '', '&#46;'],
-])('a file that a vehicle names is found in long route files: %s', async (_, before, dot) => {
-  const key = `device.ssm${dot || '.'}file`;
-  const text = `<routes>${before}<vehicle><param key="${key}" value="../a"/></vehicle></routes>`;
-  writeFileSync(join(folder, 'cars.xml'), text);
-  const file = scenario('<route-files value="cars.xml"/>');
-  await expect(readScenario(file)).rejects.toThrow('cars.xml: line 1: <param> names ../a');
-});
+])(
+  'an outside path in a vehicle parameter is detected in a route file: %s',
+  async (_, before, dot) => {
+    const key = `device.ssm${dot || '.'}file`;
+    const text = `<routes>${before}<vehicle><param key="${key}" value="../a"/></vehicle></routes>`;
+    writeFileSync(join(folder, 'cars.xml'), text);
+    const file = scenario('<route-files value="cars.xml"/>');
+    await expect(readScenario(file)).rejects.toThrow('cars.xml: line 1: <param> references ../a');
+  },
+);
 
 describe('a compressed network', () => {
   const read = async (file: string, charactersMax?: number) => {
@@ -201,16 +213,16 @@ describe('a compressed network', () => {
     return length;
   };
 
-  test('is decompressed no further than a network can be long', async () => {
+  test('is decompressed only up to the size limit', async () => {
     const file = join(folder, 'bomb.net.xml.gz');
     writeFileSync(file, gzipSync(Buffer.alloc(20_000_000, 0x20)));
     expect(await read(file)).toBe(20_000_000);
     await expect(read(file, 1_000_000)).rejects.toThrow(
-      'it has more than 1000000 characters, and is read no further',
+      'the file exceeds the limit of 1000000 characters',
     );
   });
 
-  test('that is cut off or not compressed at all is reported, and does not hang', async () => {
+  test('that is truncated or missing raises an error instead of hanging', async () => {
     const file = join(folder, 'cut.net.xml.gz');
     writeFileSync(file, gzipSync('<net></net>').subarray(0, 20));
     await expect(read(file)).rejects.toThrow('unexpected end of file');
@@ -218,8 +230,8 @@ describe('a compressed network', () => {
   });
 });
 
-/** SUMO 1.15 reads all of these. */
-describe('the text of a network is the same', () => {
+/** SUMO 1.15 accepts all of these encodings and compression formats. */
+describe('a network is decoded', () => {
   const text = (encoding: string) =>
     `<?xml version="1.0" encoding="${encoding}"?>\n<net><junction id="Süd"/></net>\n`;
   const utf16 = (of: string) => Buffer.from(of, 'utf16le');
@@ -227,12 +239,12 @@ describe('the text of a network is the same', () => {
 
   test.each([
     ['in UTF-8 with a byte order mark', 'UTF-8', Buffer.from(`\ufeff${text('UTF-8')}`)],
-    ['in the code page that it declares', 'ISO-8859-1', latin1(text('ISO-8859-1'))],
+    ['in its declared encoding', 'ISO-8859-1', latin1(text('ISO-8859-1'))],
     ['in UTF-16', 'UTF-16', utf16(`\ufeff${text('UTF-16')}`)],
-    ['in UTF-16 with the other byte order', 'UTF-16', utf16(`\ufeff${text('UTF-16')}`).swap16()],
-    ['compressed, whatever its name is', 'UTF-8', gzipSync(text('UTF-8'))],
-    ['compressed, in a declared code page', 'ISO-8859-1', gzipSync(latin1(text('ISO-8859-1')))],
-    ['compressed by zlib', 'UTF-8', deflateSync(text('UTF-8'))],
+    ['in big-endian UTF-16', 'UTF-16', utf16(`\ufeff${text('UTF-16')}`).swap16()],
+    ['from gzip, regardless of the file extension', 'UTF-8', gzipSync(text('UTF-8'))],
+    ['from gzip, in its declared encoding', 'ISO-8859-1', gzipSync(latin1(text('ISO-8859-1')))],
+    ['from zlib', 'UTF-8', deflateSync(text('UTF-8'))],
   ])('%s', async (_, encoding, bytes) => {
     for (const name of ['town.net.xml', 'town.net.xml.gz']) {
       const file = join(folder, name);
@@ -243,10 +255,10 @@ describe('the text of a network is the same', () => {
     }
   });
 
-  test('and a code page that is not declared is named', async () => {
+  test('only if its encoding is UTF-8 or is declared', async () => {
     writeFileSync(join(folder, 'town.net.xml'), latin1(text('UTF-8')));
     await expect(readScenario(scenario())).rejects.toThrow(
-      'town.net.xml: it is not saved as UTF-8, but in another code page; in Windows-1252, line 2 has “ü” there',
+      'town.net.xml: the file is not encoded in UTF-8: line 2 contains a byte that is “ü” in Windows-1252',
     );
   });
 });

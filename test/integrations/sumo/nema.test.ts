@@ -1,4 +1,7 @@
-/** Proves how programs of NEMA's rings are read, and that no stated minimum is loosened. */
+/**
+ * Tests the import of NEMA ring-and-barrier programs, and that a specified minimum green is never
+ * reduced.
+ */
 import { expect, test } from 'vitest';
 import type { ImportOptions } from '../../../integrations/sumo/import/import-network.ts';
 import { importText, twoLights } from './read-fixture.ts';
@@ -23,12 +26,12 @@ const ringProgram = () => {
   return `<tlLogic id="east" type="NEMA" programID="n" offset="0">${phases}${rings}</tlLogic>`;
 };
 
-test('signal groups have the numbers of NEMA phases in a file, or else of signals', async () => {
+test('signal groups are numbered by NEMA phase if the program has phases, and by link otherwise', async () => {
   const numbers = async (program: string, isNumbered?: boolean) => {
     const made = await east(program, { ...(isNumbered && { isNumbered }) });
     return made?.groups.map(({ id, number }) => [id, number]);
   };
-  // Two groups share phase 2: only one can have its number.
+  // Two groups share phase 2, but only one of them can have that number.
   expect(await numbers(ringProgram(), true)).toEqual([
     ['N-r1', 2],
     ['N-r2', undefined],
@@ -44,14 +47,14 @@ test('signal groups have the numbers of NEMA phases in a file, or else of signal
   expect(await numbers(ringProgram())).toContainEqual(['W-l', undefined]);
 });
 
-test('the phases of two rings run together, with the yellow and red of the program', async () => {
+test('concurrent phases of two rings form one stage, with the yellow and red times of the program', async () => {
   const made = await east(ringProgram());
   expect(made?.stages.map(({ green }) => green)).toEqual([['N-r1', 'N-r2', 'W-l'], ['N-ped']]);
   expect(made?.programs).toMatchObject([{ id: 'n', steps: [{ greenS: 40 }, { greenS: 40 }] }]);
   expect(made?.groups[0]).toMatchObject({ amberS: 4, redClearanceS: 2, minGreenS: 7 });
 });
 
-test('the minimum of a program with sensors counts more than the one that is wanted', async () => {
+test('the minimum green of an actuated program takes precedence over a shorter configured minimum', async () => {
   const state = (greenS: number, lit: string) =>
     `<phase duration="${greenS}" state="${lit}" minDur="12" maxDur="50"/>`;
   const phases = `${state(30, 'GGGrr')}<phase duration="3" state="yyyrr"/>${state(20, 'rrrGr')}`;

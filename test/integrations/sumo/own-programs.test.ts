@@ -1,6 +1,6 @@
 /**
- * Proves how SUMO's own programs are timed for comparisons: with the same changes as all other
- * controls.
+ * Tests the timing of SUMO's baseline programs, which use the same amber and red clearance times as
+ * the other control modes.
  */
 import { expect, test } from 'vitest';
 import { type OwnTimes, ownProgramsFile } from '../../../integrations/sumo/own-programs.ts';
@@ -8,7 +8,10 @@ import type { SumoPhase } from '../../../integrations/sumo/signal-programs.ts';
 
 const phase = (durationS: number, state: string): SumoPhase => ({ durationS, state });
 
-/** The phases of two streets, of which the second has a permissive turn that continues. */
+/**
+ * Returns the phases of the baseline program as text. The default program serves two streets, and
+ * has a permissive turn in its second green.
+ */
 const phasesBy = (times: OwnTimes, phases = plain): string[] => {
   const program = { light: 'a&b', id: '0', type: 'static', offsetS: 7, phases };
   const file = ownProgramsFile({ programs: [program] }, times);
@@ -17,7 +20,7 @@ const phasesBy = (times: OwnTimes, phases = plain): string[] => {
 };
 const plain = [phase(30, 'GGr'), phase(4, 'yyr'), phase(20, 'rgG'), phase(4, 'ryy')];
 
-test('greens are timed as in the network, and every yellow as requested', () => {
+test('greens keep the network’s durations, and yellows use the configured amber time', () => {
   expect(phasesBy({ control: 'sumo-fixed' })).toEqual(['30 GGr', '4 yyr', '20 rgG', '4 ryy']);
   expect(phasesBy({ control: 'sumo-fixed', amberS: 3 })).toEqual([
     '30 GGr',
@@ -27,7 +30,7 @@ test('greens are timed as in the network, and every yellow as requested', () => 
   ]);
 });
 
-test('greens that SUMO ends by gaps get its bounds, and changes get none', () => {
+test('actuated greens get SUMO’s default duration bounds, and transition phases do not', () => {
   const bounds = 'minDur="5" maxDur="50"';
   expect(phasesBy({ control: 'sumo-actuated' })).toEqual([
     `30 GGr ${bounds}`,
@@ -37,7 +40,7 @@ test('greens that SUMO ends by gaps get its bounds, and changes get none', () =>
   ]);
 });
 
-test('red clearance comes between a yellow and the next green, and is taken from that green', () => {
+test('red clearance is inserted after a yellow, and is subtracted from the next green', () => {
   const goesOn = [phase(30, 'GGr'), phase(4, 'Gyr'), phase(20, 'GrG'), phase(4, 'yry')];
   expect(phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, goesOn)).toEqual([
     '1 rrr',
@@ -49,7 +52,7 @@ test('red clearance comes between a yellow and the next green, and is taken from
   ]);
 });
 
-test('a turn that becomes protected waits for the clearance too, and SUMO’s bounds apply to the green alone', () => {
+test('a turn becomes protected only after the red clearance, and duration bounds apply only to the green', () => {
   const filter = [phase(30, 'GrG'), phase(4, 'gry'), phase(3, 'Grr'), phase(4, 'yrr')];
   expect(phasesBy({ control: 'sumo-actuated', redClearanceS: 2 }, filter)).toEqual([
     '2 rrr',
@@ -61,13 +64,13 @@ test('a turn that becomes protected waits for the clearance too, and SUMO’s bo
   ]);
 });
 
-test('a red that the network already has between them is kept', () => {
+test('an existing all-red phase is preserved', () => {
   const cleared = [phase(30, 'GGr'), phase(4, 'yyr'), phase(2, 'rrr'), phase(20, 'rgG')];
   const shown = phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, cleared);
   expect(shown).toEqual(['30 GGr', '4 yyr', '2 rrr', '20 rgG']);
 });
 
-test('phases of rings run side by side, each with its change', () => {
+test('concurrent ring phases are merged, and each is followed by its yellow and red clearance', () => {
   const ring = (name: string, state: string) => ({
     ...phase(20, state),
     nema: { name, yellowS: 3, redS: 1, gapS: 2 },

@@ -1,6 +1,6 @@
 /**
- * Compares what lamps show under `--control fixed` with what SUMO itself shows, second by second: for
- * every type of program that SUMO's own tools make, and for real ones.
+ * Compares the signal states under `--control fixed` with SUMO's own, second by second, for every
+ * program type that SUMO's tools generate and for real networks.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,13 +14,13 @@ import { compareStates } from './import/shown-states.ts';
 import { hasScenarios, SCENARIOS, scenarioFile, tellLeftOut } from './read-fixture.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('the programs of lights, beside SUMO’s own');
-tellLeftOut('the programs of real lights, beside SUMO’s own');
+tellSumoLeftOut('the comparison of generated signal programs with SUMO');
+tellLeftOut('the comparison of real signal programs with SUMO');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-types-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Two traffic lights beside each other, made with these options. */
+/** Generates two adjacent traffic lights with the given netgenerate options. */
 const generate = (options: string): string => {
   const network = join(folder, 'made.net.xml');
   const grid =
@@ -39,18 +39,18 @@ const generate = (options: string): string => {
 const same = { differing: {}, unsafe: 0, warned: [] };
 const walks = '--default.lanenumber 2 --sidewalks.guess --crossings.guess';
 
-describe.skipIf(!isHere)('each light shows what SUMO shows', () => {
+describe.skipIf(!isHere)('signal states match SUMO’s in generated networks', () => {
   test.each([
-    ['lights that wait for one approach after the other', '--tls.layout incoming'],
-    ['crossings for people', walks],
-    ['lights of several junctions', '--tls.join --tls.join-dist 260'],
+    ['with split phasing', '--tls.layout incoming'],
+    ['with pedestrian crossings', walks],
+    ['with traffic lights that control several junctions', '--tls.join --tls.join-dist 260'],
   ])('%s', async (_, options) => {
     const compared = await compareStates(generate(options));
     expect(compared).toMatchObject(same);
     expect(compared.lights).toBeGreaterThan(0);
   });
 
-  test('also with offsets', async () => {
+  test('with offsets', async () => {
     const programs = join(folder, 'offsets.add.xml');
     const offsets = ['A0', 'B0'].map(
       (id, k) => `<tlLogic id="${id}" programID="0" offset="${17 + 30 * k}"/>`,
@@ -94,10 +94,10 @@ describe.skipIf(!isHere)('each light shows what SUMO shows', () => {
 const shared = (path: string) =>
   fileURLToPath(new URL(`../../../../shared/scenarios/${path}`, import.meta.url));
 
-/** Cities of many lights take their time. */
+/** Networks with many traffic lights need a longer timeout. */
 const long = { tags: 'long', timeout: 300_000 };
 
-describe.skipIf(!isHere || !hasScenarios)('each real light shows what SUMO shows', () => {
+describe.skipIf(!isHere || !hasScenarios)('signal states match SUMO’s in real networks', () => {
   test.each(SCENARIOS)('%s', long, async (name) => {
     expect(await compareStates(scenarioFile(name))).toMatchObject(same);
   });
@@ -109,11 +109,15 @@ describe.skipIf(!isHere || !hasScenarios)('each real light shows what SUMO shows
   });
 
   const town = shared('hamburg/network.net.xml.gz');
-  test.skipIf(!existsSync(town))('hamburg, but for lights that warnings name', long, async () => {
-    const { differing, warned, ...rest } = await compareStates(town);
-    const named = (id: string) => warned.some((place) => place.split(' ')[0] === id);
-    expect(Object.keys(differing).filter((id) => !named(id))).toEqual([]);
-    expect(rest).toMatchObject({ lights: 43, unsafe: 0 });
-    expect(Object.keys(differing).length).toBeLessThan(6);
-  });
+  test.skipIf(!existsSync(town))(
+    'hamburg, except for traffic lights with import warnings',
+    long,
+    async () => {
+      const { differing, warned, ...rest } = await compareStates(town);
+      const named = (id: string) => warned.some((place) => place.split(' ')[0] === id);
+      expect(Object.keys(differing).filter((id) => !named(id))).toEqual([]);
+      expect(rest).toMatchObject({ lights: 43, unsafe: 0 });
+      expect(Object.keys(differing).length).toBeLessThan(6);
+    },
+  );
 });

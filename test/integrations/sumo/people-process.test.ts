@@ -1,6 +1,6 @@
 /**
- * Runs real nodes on a crossroads with crossings and bicycle lanes: whoever waits there calls,
- * however vehicles are sensed, and the figures tell how long.
+ * Runs real nodes at an intersection with crossings and bicycle lanes. Waiting pedestrians and
+ * cyclists place calls at every sensing level, and their waiting times are reported.
  */
 import { describe, expect, test } from 'vitest';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
@@ -14,7 +14,7 @@ import { makeCrossing } from './crossing-network.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
 
-tellSumoLeftOut('people and bicycles at lights');
+tellSumoLeftOut('pedestrians and bicycles at traffic lights');
 
 const driven = async (file: string, control: Control, sensing: Sensing) => {
   const scenario = await readScenario(file);
@@ -25,24 +25,24 @@ const driven = async (file: string, control: Control, sensing: Sensing) => {
 
 const END_S = 400;
 const from = (way: string, rest: string) => `${way} begin="0" end="300" ${rest}`;
-/** Cars in one direction, so many that their green need not end. */
+/** Enough cars on the east-west street to extend its green indefinitely. */
 const cars = [
   `<flow id="e" ${from('from="left0A0" to="A0right0"', 'vehsPerHour="500"')}/>`,
   `<flow id="w" ${from('from="right0A0" to="A0left0"', 'vehsPerHour="500"')}/>`,
 ];
-/** They start near the crossroads, and cross the street with the cars. */
+/** Pedestrians who start near the intersection and cross the east-west street. */
 const people = `<personFlow id="p" begin="0" end="300" period="40">
   <walk from="top0A0" to="A0bottom0" departPos="150" arrivalPos="20"/></personFlow>`;
-/** They stop farther from the line than cars do. */
+/** Bicycles that stop farther from the stop line than cars do. */
 const bicycles = [
   '<vType id="bicycle" vClass="bicycle" jmStoplineGap="5"/>',
   `<flow id="b" type="bicycle" ${from('from="top0A0" to="A0bottom0"', 'period="70"')}/>`,
 ];
 
-describe.skipIf(!isHere)('people at a crossing', () => {
+describe.skipIf(!isHere)('pedestrians at a crossing', () => {
   const file = isHere ? makeCrossing([...cars, people], END_S) : '';
 
-  test.each(SENSING)('call when vehicles are sensed by %s', async (sensing) => {
+  test.each(SENSING)('place calls with sensing level %s', async (sensing) => {
     const outcome = await driven(file, 'adaptive', sensing);
     expect(outcome).toMatchObject({ unsafe: 0, people: 8 });
     expect(outcome.meanPeopleWaitingS).toBeGreaterThan(1);
@@ -50,17 +50,17 @@ describe.skipIf(!isHere)('people at a crossing', () => {
     expect(outcome.longestRedS).toBeGreaterThan(outcome.meanPeopleWaitingS);
   });
 
-  test('call under actuated control too, and count in the longest red', async () => {
+  test('place calls under actuated control', async () => {
     const outcome = await driven(file, 'actuated', 'loops');
     expect(outcome).toMatchObject({ unsafe: 0, people: 8 });
     expect(outcome.longestPeopleWaitingS).toBeLessThan(90);
   });
 });
 
-describe.skipIf(!isHere)('bicycles on a lane of their own', () => {
+describe.skipIf(!isHere)('bicycles in a dedicated lane', () => {
   const file = isHere ? makeCrossing([...bicycles, ...cars], END_S) : '';
 
-  test.each(SENSING)('call when vehicles are sensed by %s', async (sensing) => {
+  test.each(SENSING)('place calls with sensing level %s', async (sensing) => {
     const outcome = await driven(file, 'adaptive', sensing);
     expect(outcome.unsafe).toBe(0);
     expect(outcome.longestRedS).toBeGreaterThan(1);

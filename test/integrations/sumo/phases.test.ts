@@ -1,9 +1,12 @@
-/** Proves how phases in which foes are green together are made safe. */
+/** Tests how phases with conflicting greens are made safe. */
 import { expect, test } from 'vitest';
 import type { Light } from '../../../integrations/sumo/import/lights.ts';
 import { phasesInForce } from '../../../integrations/sumo/import/phases.ts';
 
-/** A light whose signals go in these directions. A pair is a foe, and its first signal yields. */
+/**
+ * Builds a traffic light with one link per direction. Each pair of links conflicts, and its first
+ * link yields.
+ */
 const light = (directions: string, pairs: readonly string[], states: readonly string[]): Light => ({
   id: 'here',
   position: [0, 0],
@@ -44,22 +47,24 @@ const letterOf = (isPermissive: boolean | undefined): string => {
   return isPermissive ? 'g' : 'G';
 };
 
-/** What each phase lights: protected, permissive or not. */
+/**
+ * Returns the corrected state of each phase: `G` is protected, `g` is permissive and `r` is red.
+ */
 const shown = (given: Light) =>
   phasesInForce(given).phases.map(({ lit }) =>
     given.signals.map(({ link }) => letterOf(lit.get(link))).join(''),
   );
 
-test('a right turn that is always green yields in every stage, and costs none', () => {
-  // 0 turns right into the street on which 1 goes straight on.
+test('a right turn that is always green becomes permissive in every stage, and no stage is lost', () => {
+  // Link 0 turns right into the exit of through link 1.
   expect(shown(light('rss', ['0 1'], ['GGr', 'GrG']))).toEqual(['gGr', 'grG']);
 });
 
-test('a signal whose vehicles turn across people that it lights too is permissive', () => {
+test('a link that controls both a turn and the crossing that it conflicts with is permissive', () => {
   expect(shown(light('rs', ['0 0'], ['GG', 'rG']))).toEqual(['gG', 'rG']);
 });
 
-test('of others that meet, the one that meets most is left out of the stage', () => {
+test('otherwise, the link with the most conflicts is removed from the stage', () => {
   const given = light('lsss', ['0 1', '0 2'], ['GGGr', 'GrrG']);
   expect(shown(given)).toEqual(['rGGr', 'GrrG']);
   expect(phasesInForce(given)).toMatchObject({ isWhole: true });

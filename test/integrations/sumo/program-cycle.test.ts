@@ -1,4 +1,4 @@
-/** Proves that a program keeps the cycle and the offset of its file, down to the lamps. */
+/** An imported program keeps its original cycle length and offset, including in the lamp output. */
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
@@ -17,7 +17,7 @@ const withProgram = (offsetS: number, list: readonly [number, string, string?][]
 const imported = async (offsetS: number, list: readonly [number, string, string?][]) =>
   (await importText(withProgram(offsetS, list))).district.intersections[1]?.programs?.[0];
 
-test('changes count for the stage before them, also where a program begins in one', async () => {
+test('a transition belongs to the preceding stage, even if the program starts with it', async () => {
   const program = await imported(10, [
     [4, 'yyyrr'],
     [9, 'rrrGr'],
@@ -33,7 +33,7 @@ test('changes count for the stage before them, also where a program begins in on
   });
 });
 
-test('a brief green beside two others belongs to the change between them', async () => {
+test('a short green between two stages is part of the transition', async () => {
   const program = await imported(0, [
     [30, 'GGGrr'],
     [3, 'yyGrr'],
@@ -45,7 +45,7 @@ test('a brief green beside two others belongs to the change between them', async
   expect(program?.steps).toMatchObject([{ splitS: 38 }, { splitS: 17 }]);
 });
 
-test('a program that begins in the middle of a stage has that stage as a whole', async () => {
+test('a stage that wraps around the end of the program is imported as one step', async () => {
   const program = await imported(50, [
     [12, 'GGGrr'],
     [3, 'yyyrr'],
@@ -62,7 +62,7 @@ test('a program that begins in the middle of a stage has that stage as a whole',
   });
 });
 
-test('phases that `next` leaves out are not run', async () => {
+test('phases that `next` skips are not run', async () => {
   const program = await imported(0, [
     [30, 'GGGrr'],
     [3, 'yyyrr'],
@@ -73,7 +73,7 @@ test('phases that `next` leaves out are not run', async () => {
   expect(program?.steps.map(({ splitS }) => splitS)).toEqual([33, 17]);
 });
 
-test('under fixed control the lamps keep cycle and offset', async () => {
+test('under fixed-time control, the lamps keep the cycle length and offset', async () => {
   const { district: file } = await importText(
     withProgram(20, [
       [24, 'GGGrr'],
@@ -84,7 +84,7 @@ test('under fixed control the lamps keep cycle and offset', async () => {
   );
   const intersections = file.intersections.map((one) => ({ ...one, control: 'fixed' as const }));
   const result = checkDistrict({ ...file, intersections });
-  if (!('district' in result)) throw new Error('the district must be sound');
+  if (!('district' in result)) throw new Error('the district is invalid');
   const begun = new Map<string, number[]>([
     ['west', []],
     ['east', []],

@@ -1,12 +1,10 @@
 /**
- * Reads foes, responses and phases from a network’s text with regular expressions alone. It is the
- * reference for the importer, and shares no code with it.
+ * Extracts foes, responses and phases from network XML using only regular expressions. This is the
+ * reference implementation for the importer's tests, and shares no code with the importer.
  */
 export interface RawLight {
   readonly states: readonly string[];
-  /**
-   * `foes[a]` are the links that conflict with link `a`, without those that leave the same edge.
-   */
+  /** `foes[a]` are the links that conflict with link `a`, excluding links from the same edge. */
   readonly foes: Map<number, Set<number>>;
   readonly sameEdge: Map<number, Set<number>>;
   /** `response[a]` are the links that link `a` must yield to. */
@@ -23,7 +21,7 @@ const add = (map: Map<number, Set<number>>, key: number, value: number) => {
   map.set(key, (map.get(key) ?? new Set()).add(value));
 };
 
-/** The lights of a network without pedestrian crossings. */
+/** Parses the traffic lights of a network. Does not support pedestrian crossings. */
 export const rawLights = (xml: string): Map<string, RawLight> => {
   const lights = new Map<string, RawLight>();
   for (const [, head = '', body = ''] of xml.matchAll(/(<tlLogic\s[^>]*>)([\s\S]*?)<\/tlLogic>/g)) {
@@ -61,7 +59,9 @@ export const rawLights = (xml: string): Map<string, RawLight> => {
   return lights;
 };
 
-/** Pairs of foes of which one is `G` while the other is `g`, in some phase. */
+/**
+ * Returns the pairs of conflicting links in which one is `g` while the other is `G` in some phase.
+ */
 export const filteredPairs = ({ states, foes }: RawLight): [permissive: number, to: number][] => {
   const found = new Map<string, [number, number]>();
   for (const state of states) {

@@ -1,5 +1,5 @@
 /**
- * Reads networks for the tests of this folder: the project's own, and the shared scenarios where
+ * Loads the networks for the SUMO tests: the repository's own fixtures, and the shared scenarios if
  * they are available.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import {
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import type { Import } from '../../../runtime/import/imported-district.ts';
 
-/** The text of the small network made by hand for these tests. */
+/** The XML of the small hand-written test network. */
 export const twoLights = readFileSync(new URL('two-lights.net.xml', import.meta.url), 'utf8');
 
 export const importText = async (
@@ -30,22 +30,22 @@ export const SCENARIOS = [
 ] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 
-/** They are not part of the project, because of their licences. */
+/** Directory of the shared scenarios, whose licences prevent including them in the repository. */
 const folder = new URL('../../../../shared/scenarios/', import.meta.url);
 export const hasScenarios = existsSync(folder);
 
 export const scenarioFile = (name: Scenario): string =>
   fileURLToPath(new URL(`${name}/${name}.net.xml`, folder));
 
-/** Prints what a run without the scenarios did not test. */
+/** Warns that the described tests are skipped if the shared scenarios are missing. */
 export const tellLeftOut = (what: string): void => {
-  if (!hasScenarios) console.warn(`left out, because ${folder.pathname} is not here: ${what}`);
+  if (!hasScenarios) console.warn(`skipped because ${folder.pathname} does not exist: ${what}`);
 };
 
-/** The district of the two lights, and each of its intersections. */
+/** Imports the two-light network, and returns the district, both intersections and the warnings. */
 export const crossing = async (text = twoLights, options = {}) => {
   const { district, warnings } = await importText(text, options);
   const [west, east] = district.intersections;
-  if (!west || !east) throw new Error('two lights expected');
+  if (!west || !east) throw new Error('expected two traffic lights');
   return { district, west, east, warnings };
 };

@@ -1,6 +1,6 @@
 /**
- * Proves that the results of a run are read whatever the scenario's options are, and that the
- * scenario gets its own outputs.
+ * The results of a run are read regardless of the scenario's output options, and the scenario's own
+ * output files are still written.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,10 @@ const UNFINISHED =
 const trips = (...elements: string[]) => `<tripinfos>\n${elements.join('\n')}\n</tripinfos>\n`;
 const STATISTICS = '<statistics>\n    <teleports total="3"/>\n</statistics>\n';
 
-/** Runs a scenario with these options. `prefix` is what SUMO puts before each name. */
+/**
+ * Fakes a SUMO run with the given options, and reads its results. `prefix` is SUMO's
+ * `output-prefix`.
+ */
 const run = async (options: Record<string, string>, prefix = '', times = 1) => {
   const around = mkdtempSync(join(tmpdir(), 'greenwave-results-'));
   onTestFinished(() => rmSync(around, { recursive: true }));
@@ -41,13 +44,13 @@ const run = async (options: Record<string, string>, prefix = '', times = 1) => {
 
 const FIGURES = { vehicles: 2, arrived: 1, meanDelayS: 3, co2Kg: 1, teleports: 3 };
 
-test('the figures are the same with a prefix of all outputs', async () => {
+test('an output prefix does not change the results', async () => {
   expect((await run({})).figures).toMatchObject(FIGURES);
   const prefixed = await run({ 'output-prefix': 'run1_' }, 'run1_');
   expect(prefixed.figures).toMatchObject(FIGURES);
 });
 
-test('long files of trips are read and handed on in pieces', async () => {
+test('large tripinfo files are parsed and copied in chunks', async () => {
   const { around, figures } = await run({ tripinfo: 'trips.xml' }, '', 5000);
   expect(figures).toMatchObject({ vehicles: 5001, arrived: 5000, co2Kg: 5000 });
   const handed = readFileSync(join(around, 'trips.xml'), 'utf8');
@@ -59,14 +62,14 @@ test('delays are not rounded to whole seconds', async () => {
   expect((await run({ precision: '6' })).results.args).not.toContain('--precision');
 });
 
-test('the scenario gets its own files, without what it has not asked for', async () => {
+test('the scenario’s output files omit data that the scenario did not request', async () => {
   const options = { tripinfo: 'trips.xml', 'statistic-output': 's.xml', 'output-prefix': 'x_' };
   const { around } = await run(options, 'x_');
   expect(readFileSync(join(around, 'x_trips.xml'), 'utf8')).toBe(trips(`${DONE}/>`));
   expect(readFileSync(join(around, 'x_s.xml'), 'utf8')).toBe(STATISTICS);
 });
 
-test('it gets all that it has asked for, compressed if the name says so', async () => {
+test('the scenario’s output files contain all requested data, and are compressed if they end in .gz', async () => {
   const { around } = await run({
     'tripinfo-output': 'trips.xml.gz',
     'tripinfo-output.write-unfinished': 'true',
@@ -79,11 +82,11 @@ test('it gets all that it has asked for, compressed if the name says so', async 
 
 test('an output that cannot be written is reported before the run', async () => {
   await expect(run({ 'tripinfo-output': 'none/trips.xml' })).rejects.toThrow(
-    /none\/trips\.xml, an output of the scenario, cannot be written/,
+    /cannot write the scenario's output file .*none\/trips\.xml \(/,
   );
 });
 
-test('an output to nowhere is not written', async () => {
+test('an output to stdout does not create a file', async () => {
   const { around } = await run({ 'tripinfo-output': 'stdout' });
   expect(existsSync(join(around, 'stdout'))).toBe(false);
 });

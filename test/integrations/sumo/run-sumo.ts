@@ -1,4 +1,4 @@
-/** Starts SUMO for a test that kills this process, and prints SUMO's process id. */
+/** Starts SUMO and prints its process id. A test kills this script to check that SUMO exits too. */
 import { startSumo } from '../../../integrations/sumo/sumo.ts';
 
 const sumo = await startSumo({ args: process.argv.slice(2), environment: process.env });

@@ -1,6 +1,6 @@
 /**
- * Runs scenarios in real SUMO under lamps that the test sets: what is lit, what is sensed, and what
- * goes wrong.
+ * Runs scenarios in real SUMO with lamp states set by the test, and checks signal states, sensor
+ * readings and error handling.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +69,8 @@ const all = ({ groups }: Intersection, lamp: Lamp): Lamps =>
   Object.fromEntries(groups.map(({ id }) => [id, lamp]));
 
 /**
- * The lamps of an intersection's stages in turn: green for 20 s, then 4 s of amber and 2 s of red.
+ * Returns the lamp states of a fixed cycle through the stages: 20 s of green, 4 s of amber and 2 s
+ * of red each.
  */
 const staged = (intersection: Intersection, timeS: number): Lamps => {
   const { stages } = intersection;
@@ -89,8 +90,8 @@ interface Run {
 }
 
 /**
- * Runs steps with these lamps. Every step checks that SUMO shows them and that the readings are
- * valid.
+ * Runs simulation steps with the given lamp states. After each step, checks that SUMO shows these
+ * states and that the readings are valid.
  */
 const run = async (
   street: RunningScenario,
@@ -115,7 +116,7 @@ const run = async (
   return { readings, arrived, troubles };
 };
 
-describe.skipIf(!isInstalled)('a small town', () => {
+describe.skipIf(!isInstalled)('a small scenario', () => {
   const { config, folder } = isInstalled ? makeSmallTown() : { config: '', folder: '' };
   let scenario: SumoScenario;
   beforeAll(async () => {
@@ -125,11 +126,11 @@ describe.skipIf(!isInstalled)('a small town', () => {
   const town = async (sensing: Sensing = 'vehicles') => {
     const { street, intersections } = await open(scenario, { sensing });
     const [crossing] = intersections;
-    if (!crossing) throw new Error('no crossing');
+    if (!crossing) throw new Error('expected an intersection');
     return { street, intersections, crossing };
   };
 
-  test('keeps SUMO’s program until lamps are set, and then shows only those', async () => {
+  test('runs SUMO’s program until lamp states are set, and then shows only those states', async () => {
     const { street, crossing } = await town();
     await street.step();
     const { client } = street.sumo;
@@ -142,20 +143,20 @@ describe.skipIf(!isInstalled)('a small town', () => {
     expect(street.fault(crossing.id)).toBeUndefined();
   });
 
-  test('reports that another program switched a light, and shows its lamps again', async () => {
+  test('reports a signal state that was changed externally, and restores the lamp states', async () => {
     const { street, crossing } = await town();
     street.show(crossing.id, all(crossing, 'red'));
     await street.step();
     await street.sumo.client.ask(setTrafficLight('C', 'state', 'G'.repeat(12)));
     await street.step();
     expect(street.fault(crossing.id)).toBe(
-      `SUMO shows ${'G'.repeat(12)} at C, but was told ${'r'.repeat(12)}`,
+      `SUMO shows ${'G'.repeat(12)} at C, but was set to ${'r'.repeat(12)}`,
     );
     await street.step();
     expect(street.fault(crossing.id)).toBeUndefined();
   });
 
-  test('has vehicles that drive at green and stand at red', async () => {
+  test('has vehicles that move on green and stop on red', async () => {
     const { street, intersections } = await town();
     const moving = await run(street, intersections, { steps: 300, lampsAt: staged });
     expect(moving.arrived).toBeGreaterThan(50);
@@ -171,7 +172,7 @@ describe.skipIf(!isInstalled)('a small town', () => {
   });
 
   test.each<Lamp>(['flashingAmber', 'flashingRed', 'dark'])(
-    'keeps moving, slowly and without a collision, while its light is %s',
+    'keeps traffic moving without collisions while the signals are %s',
     async (lamp) => {
       const { street, intersections } = await town('lanes');
       const lampsAt = (one: Intersection) => all(one, lamp);
@@ -180,7 +181,7 @@ describe.skipIf(!isInstalled)('a small town', () => {
     },
   );
 
-  test('senses each vehicle within range: its place, its speed, and the group it needs', async () => {
+  test('reports the position, speed and signal group of each vehicle within range', async () => {
     const { street, intersections } = await town('vehicles');
     const { client } = street.sumo;
     for (let k = 0; k < 40; k++) {
@@ -208,20 +209,20 @@ describe.skipIf(!isInstalled)('a small town', () => {
     }
   });
 
-  test('counts each vehicle that passes once at each of its loops', async () => {
+  test('counts each passing vehicle once per loop', async () => {
     const { street, intersections } = await town('loops');
     const { readings } = await run(street, intersections, { steps: 200, lampsAt: staged });
     const passed = (place: LoopReading['place']) =>
       (readings.flat() as LoopReading[])
         .filter((one) => one.place === place && one.lanes.includes('EC_0'))
         .reduce((sum, one) => sum + one.passed, 0);
-    // One each 9 s; those at the stop line had to wait for green.
+    // A vehicle departs every 9 s. Fewer pass the stop line, because they have to wait for green.
     expect(passed('advance')).toBeGreaterThan(12);
     expect(passed('stopLine')).toBeGreaterThan(8);
     expect(passed('stopLine')).toBeLessThanOrEqual(passed('advance'));
   });
 
-  test('reports by the gap of a loop how long no vehicle has been there', async () => {
+  test('reports the time since the last vehicle as the gap of a loop', async () => {
     const { street, intersections } = await town('loops');
     const lampsAt = (one: Intersection) => all(one, 'red');
     const { readings } = await run(street, intersections, { steps: 120, lampsAt });
@@ -233,7 +234,7 @@ describe.skipIf(!isInstalled)('a small town', () => {
     expect(at('SC_0')?.gapS).toBeGreaterThan(100);
   });
 
-  test('counts the vehicles on each lane, and those that stand', async () => {
+  test('counts the vehicles and the queued vehicles on each lane', async () => {
     const { street, intersections } = await town('lanes');
     const lampsAt = (one: Intersection) => all(one, 'red');
     const { readings } = await run(street, intersections, { steps: 120, lampsAt });
@@ -245,12 +246,12 @@ describe.skipIf(!isInstalled)('a small town', () => {
     expect(at('SC_0')).toMatchObject({ vehicles: 0, queue: 0 });
   });
 
-  test('keeps the additional files that the scenario names', async () => {
+  test('loads the scenario’s own additional files', async () => {
     const { street } = await town('loops');
     expect(await street.sumo.client.ask(get(inductionLoop, 'ids'))).toContain('own');
   });
 
-  test('rejects a district of another network, and leaves no process behind', async () => {
+  test('rejects a district from another network, and leaves no process running', async () => {
     const { intersections } = importNetwork(scenario.roads, { name: 'town' }).district;
     const turned = intersections.map((one) => ({
       ...one,
@@ -263,7 +264,7 @@ describe.skipIf(!isInstalled)('a small town', () => {
       })),
     }));
     await expect(open(scenario, { intersections: turned })).rejects.toThrow(
-      /^the district does not fit the network; import it again:\n {2}C N/,
+      /^the district does not match the network; import it again:\n {2}C N/,
     );
   });
 
@@ -277,12 +278,15 @@ describe.skipIf(!isInstalled)('a small town', () => {
 });
 
 describe.skipIf(!isInstalled || !hasScenarios).each(SCENARIOS)('%s', (name) => {
-  test.each(SENSING)('is lit and sensed with %s', async (sensing) => {
-    const config = scenarioFile(name).replace('.net.xml', '.sumocfg');
-    const { street, intersections } = await open(await readScenario(config), { sensing });
-    const seen = await run(street, intersections, { steps: 150, lampsAt: staged });
-    expect(seen.troubles).toEqual([]);
-    const kinds = new Set(seen.readings.flat().map(({ kind }) => kind));
-    expect([...kinds]).toEqual([{ loops: 'loop', lanes: 'lane', vehicles: 'vehicle' }[sensing]]);
-  });
+  test.each(SENSING)(
+    'shows the lamp states and produces readings with sensing level %s',
+    async (sensing) => {
+      const config = scenarioFile(name).replace('.net.xml', '.sumocfg');
+      const { street, intersections } = await open(await readScenario(config), { sensing });
+      const seen = await run(street, intersections, { steps: 150, lampsAt: staged });
+      expect(seen.troubles).toEqual([]);
+      const kinds = new Set(seen.readings.flat().map(({ kind }) => kind));
+      expect([...kinds]).toEqual([{ loops: 'loop', lanes: 'lane', vehicles: 'vehicle' }[sensing]]);
+    },
+  );
 });

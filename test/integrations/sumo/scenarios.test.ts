@@ -1,7 +1,7 @@
 /**
- * Proves on seven real networks that no imported stage lights two foes unless one of them is
- * permissive and must yield. The judge is a second reader of the network that shares no code with
- * the importer.
+ * Checks on seven real networks that no imported stage gives green to two conflicting links, unless
+ * one is permissive and must yield. The reference is a second network parser that shares no code
+ * with the importer.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -18,10 +18,11 @@ import {
   tellLeftOut,
 } from './read-fixture.ts';
 
-tellLeftOut('the import of the seven scenarios against their raw matrices');
+tellLeftOut('the check of the seven imported scenarios against their right-of-way matrices');
 
 /**
- * Pairs of foes that are `G` with a yielding `g`, as counted in the description of the scenarios.
+ * Number of conflicting pairs in which a `g` link yields to a `G` link, according to the scenarios'
+ * documentation.
  */
 const FILTERED: Record<Scenario, number> = {
   arterial4x4: 32,
@@ -40,26 +41,26 @@ const bothWays = async (name: Scenario) => {
   return { lights: rawLights(text), ...(await importText(text)) };
 };
 
-/** The network as imported, and as read by the other code; each is read once. */
+/** Returns the output of both the importer and the reference parser. Results are cached. */
 const imported = (name: Scenario) => {
   const reading = known.get(name) ?? bothWays(name);
   known.set(name, reading);
   return reading;
 };
 
-/** Each signal index with its group. */
+/** Maps each link index to its signal group. */
 const groupsByLink = ({ groups }: Intersection): Map<number, string> =>
   new Map(groups.flatMap(({ id, movements = [] }) => movements.map(({ link }) => [link, id])));
 
 describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
-  test('becomes a district that passes every check, without a warning', async () => {
+  test('is imported as a valid district, without warnings', async () => {
     const { district, warnings, lights } = await imported(name);
     expect(checkDistrict(district)).toHaveProperty('district');
     expect(warnings).toEqual([]);
     expect(district.intersections.map(({ id }) => id)).toEqual([...lights.keys()]);
   });
 
-  test('lights two foes together only where one is permissive and must yield', async () => {
+  test('gives green to two conflicting links only if one is permissive and must yield', async () => {
     const { district, lights } = await imported(name);
     for (const intersection of district.intersections) {
       const raw = lights.get(intersection.id);
@@ -96,7 +97,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
     }
   });
 
-  test('keeps each permissive turn of the network, as a yield of its groups', async () => {
+  test('imports each permissive turn as a yield relation between its groups', async () => {
     const { district, lights } = await imported(name);
     let count = 0;
     for (const intersection of district.intersections) {
@@ -111,7 +112,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
     expect(count).toBe(FILTERED[name]);
   });
 
-  test('shows each state of the network without yellow as a stage', async () => {
+  test('has one stage for each network state without yellow', async () => {
     const { district, lights } = await imported(name);
     for (const intersection of district.intersections) {
       const groups = [...groupsByLink(intersection)];
@@ -129,7 +130,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
 });
 
 describe.skipIf(!hasScenarios)('gneJ210 of ingolstadt7', () => {
-  test('lists the lanes that leave one edge and merge, and lights them together', async () => {
+  test('lists lanes that leave one edge and merge, and gives them green together', async () => {
     const { district, lights } = await imported('ingolstadt7');
     const junction = district.intersections.find(({ id }) => id === 'gneJ210');
     if (!junction) throw new Error('no gneJ210');
@@ -151,7 +152,7 @@ describe.skipIf(!hasScenarios)('gneJ210 of ingolstadt7', () => {
 });
 
 describe.skipIf(!hasScenarios)('grid4x4', () => {
-  test('notes on every right turn that it may be made after a stop', async () => {
+  test('marks every right turn as allowed on red after stopping', async () => {
     const { district } = await imported('grid4x4');
     for (const { groups } of district.intersections) {
       for (const { movements = [] } of groups) {

@@ -1,6 +1,6 @@
 /**
- * Proves which letters of a light's state its groups set, and that a district of another network is
- * rejected.
+ * Tests how lamp states map to SUMO's signal state string, and that a district from another network
+ * is rejected.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Lantern } from '../../../integrations/sumo/lantern.ts';
@@ -22,7 +22,7 @@ let intersections: readonly Intersection[];
 let lights: LightsSeen;
 let matched: readonly MatchedLight[];
 
-/** What SUMO reports that its lights control. */
+/** Builds the controlled links that SUMO would report for each traffic light. */
 const seenIn = ({ connections }: SumoNetwork): LightsSeen => {
   const seen = new Map<string, ControlledLink[][]>();
   for (const { signal, from, fromLane, to, toLane, via = '' } of connections) {
@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 const place = (id: string) => {
   const light = matched.find(({ intersection }) => intersection === id);
-  if (!light) throw new Error(`no ${id}`);
+  if (!light) throw new Error(`no traffic light for ${id}`);
   return light;
 };
 
@@ -53,8 +53,8 @@ const all = (id: string, lamp: Lamp): Lamps =>
     (intersections.find((one) => one.id === id)?.groups ?? []).map((group) => [group.id, lamp]),
   );
 
-describe('the letters of a state', () => {
-  test('follow the group of each link', () => {
+describe('the characters of a signal state', () => {
+  test('follow the signal group of each link', () => {
     expect(place('west').heads.map((head) => head?.group)).toEqual([
       'E-s',
       'E-l',
@@ -67,7 +67,7 @@ describe('the letters of a state', () => {
     expect(place('east').heads.map((head) => head?.kind)).toContain('pedestrian');
   });
 
-  test('are lower case for a permissive green, and red for a group that is left out', () => {
+  test('are lower case for a permissive green, and red for a group without a lamp state', () => {
     const lamps: Lamps = {
       'E-s': 'green',
       'E-l': 'greenPermissive',
@@ -88,14 +88,14 @@ describe('the letters of a state', () => {
     expect(stateOf(place('west').heads, all('west', lamp))).toBe(state);
   });
 
-  test.each<Lamp>(['dark', 'flashingAmber'])('%s leaves the right of way to the signs', (lamp) => {
+  test.each<Lamp>(['dark', 'flashingAmber'])('%s falls back to the priority signs', (lamp) => {
     expect(stateOf(place('west').heads, all('west', lamp))).toBe('OoooOOO');
     const connections = network.connections.map((one) => ({ ...one, hasPriority: false }));
     const [dark] = matchLights(intersections, lights, { ...network, connections });
     expect(stateOf(dark?.heads ?? [], all('west', lamp))).toBe('ooooooo');
   });
 
-  test('let pedestrians start on green alone', () => {
+  test('let pedestrians start only on green', () => {
     const { heads } = place('east');
     const crossing = heads.findIndex((head) => head?.kind === 'pedestrian');
     const shown = (lamp: Lamp) => stateOf(heads, all('east', lamp))[crossing];
@@ -104,7 +104,7 @@ describe('the letters of a state', () => {
     ).toEqual(['G', 'r', 'r', 'r', 'r']);
   });
 
-  test('are SUMO’s s for a red at which its programs allow a turn after a stop', async () => {
+  test('are s for a red on which SUMO’s programs allow a turn after stopping', async () => {
     const never = twoLights.replaceAll('rrGGsrr', 'rrGGrrr').replaceAll('srr"', 'rrr"');
     const { district } = await importText(never);
     const [west] = matchLights(district.intersections, lights, network);
@@ -113,44 +113,46 @@ describe('the letters of a state', () => {
   });
 });
 
-describe('a district that does not fit the network', () => {
-  test('is rejected with every link that is elsewhere', () => {
+describe('a district that does not match the network', () => {
+  test('is rejected with a list of all mismatched links', () => {
     const changed = new Map(lights);
     const west = [...(lights.get('west') ?? [])];
     const [first = [], second = []] = west;
     changed.set('west', [second, first, ...west.slice(2)]);
     expect(() => matchLights(intersections, changed, network)).toThrow(
-      /^the district does not fit the network; import it again:\n {2}west E-s: link 0, .* is link 1 of west\n {2}west E-l: link 1, .* is link 0 of west$/,
+      /^the district does not match the network; import it again:\n {2}west E-s: link 0, .* is link 1 of west\n {2}west E-l: link 1, .* is link 0 of west$/,
     );
   });
 
-  test('is rejected if a light is missing, or if it has no movements', () => {
+  test('is rejected if a traffic light is missing, or if the district has no movements', () => {
     const without = new Map([...lights].filter(([light]) => light !== 'east'));
-    expect(() => matchLights(intersections, without, network)).toThrow('is no light’s');
+    expect(() => matchLights(intersections, without, network)).toThrow(
+      'is not controlled by any traffic light',
+    );
     const bare = intersections.map((one) => ({
       ...one,
       groups: one.groups.map(({ movements: _, ...group }) => group),
     }));
     expect(() => matchLights(bare, lights, network)).toThrow(
-      'west has no movements; make the district with greenwave import',
+      'west has no movements; create the district with greenwave import',
     );
   });
 });
 
-describe('a lantern', () => {
+describe('a SUMO traffic light', () => {
   const textOf = (lantern: Lantern) =>
     lantern
       .commands()
       .map(({ bytes }) => Buffer.from(hexOf(bytes), 'hex').toString('latin1').slice(-7));
 
-  test('leaves SUMO’s program alone until lamps are set', () => {
+  test('sends no commands until lamp states are set', () => {
     const lantern = new Lantern(place('west'));
     expect(lantern.commands()).toEqual([]);
     lantern.see('anything');
     expect(lantern.fault).toBeUndefined();
   });
 
-  test('sends all links at once, and only changes', () => {
+  test('sends the state of all links in one command, and only when it changes', () => {
     const lantern = new Lantern(place('west'));
     lantern.show({ 'E-s': 'green' });
     expect(textOf(lantern)).toEqual(['Grrrsrr']);
@@ -161,14 +163,14 @@ describe('a lantern', () => {
     expect(textOf(lantern)).toEqual(['yrrrsrr']);
   });
 
-  test('reports when SUMO shows something else, and sends the state again', () => {
+  test('reports a fault if SUMO shows a different state, and resends the state', () => {
     const lantern = new Lantern(place('west'));
     lantern.show({ 'E-s': 'green' });
     lantern.commands();
     lantern.see('Grrrsrr');
     expect(lantern.fault).toBeUndefined();
     lantern.see('GGrrrrr');
-    expect(lantern.fault).toBe('SUMO shows GGrrrrr at west, but was told Grrrsrr');
+    expect(lantern.fault).toBe('SUMO shows GGrrrrr at west, but was set to Grrrsrr');
     expect(textOf(lantern)).toEqual(['Grrrsrr']);
     lantern.see('Grrrsrr');
     expect(lantern.fault).toBeUndefined();

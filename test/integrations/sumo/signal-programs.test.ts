@@ -1,4 +1,4 @@
-/** Proves which signal program of several is imported: the one that SUMO runs. */
+/** If a traffic light has several signal programs, the importer selects the one that SUMO runs. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ const phases = (greenS: number) =>
 const program = (id: string, greenS: number) =>
   `<tlLogic id="east" type="static" programID="${id}" offset="4">${phases(greenS)}</tlLogic>`;
 
-/** The programs of `east`, with its additional file. */
+/** Imports the network with the given additional file, and returns the programs of `east`. */
 const withAdditional = async (content: string, beginS = 0) =>
   (await imported(content, beginS)).district.intersections[1]?.programs;
 
@@ -33,7 +33,7 @@ const imported = async (content: string, beginS: number) => {
   return importNetwork(roads, { name: 'test' });
 };
 
-test('of two programs in a network, the last one is imported', async () => {
+test('the last of two programs in a network is imported', async () => {
   const text = twoLights.replace('</net>', `${program('new', 40)}</net>`);
   expect(text).toContain(EAST);
   const { district } = await importText(text);
@@ -42,13 +42,13 @@ test('of two programs in a network, the last one is imported', async () => {
   ]);
 });
 
-test('a program of an additional file replaces that of the network', async () => {
+test('a program in an additional file replaces the network’s program', async () => {
   expect(await withAdditional(program('engineers', 33))).toMatchObject([
     { id: 'engineers', offsetS: 4, steps: [{ greenS: 33 }, { greenS: 9 }] },
   ]);
 });
 
-test('an additional file can change the offset alone', async () => {
+test('an additional file can override only the offset', async () => {
   expect(await withAdditional('<tlLogic id="east" programID="0" offset="12"/>')).toMatchObject([
     { id: '0', offsetS: 12, steps: [{ greenS: 25 }, { greenS: 10 }] },
   ]);
@@ -60,21 +60,21 @@ test.each([
   [130, 'day', 330],
   [500, 'night', undefined],
 ])(
-  'of programs that change by time, the one at %d s is imported: %s',
+  'with a WAUT schedule, the program that is active at %d s is imported: %s',
   async (beginS, id, nextS) => {
     const waut =
       '<WAUT id="w" refTime="30" startProg="night"><wautSwitch time="100" to="day"/>' +
       '<wautSwitch time="300" to="night"/></WAUT><wautJunction wautID="w" junctionID="east"/>';
     const made = await imported(program('night', 33) + program('day', 40) + waut, beginS);
     expect(made.district.intersections[1]?.programs).toMatchObject([{ id }]);
-    const message = `WAUT w switches its program at ${nextS} s, which is not followed`;
+    const message = `WAUT w switches the program at ${nextS} s; this switch is ignored`;
     expect(made.warnings.filter(({ place }) => place === 'east')).toEqual(
       nextS === undefined ? [] : [{ place: 'east', message }],
     );
   },
 );
 
-test('an offset may count from the beginning of the simulation', async () => {
+test('an offset of "begin" is the begin time of the simulation', async () => {
   const text = program('a', 33).replace('offset="4"', 'offset="begin"');
   expect(await withAdditional(text, 70)).toMatchObject([{ id: 'a', offsetS: 70 }]);
 });

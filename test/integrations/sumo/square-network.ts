@@ -1,4 +1,4 @@
-/** Makes a scenario with SUMO's own netgenerate, for tests that drive it. */
+/** Generates a small grid scenario for the drive tests, using SUMO's netgenerate. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { findSumo } from '../../../integrations/sumo/program.ts';
 
-/** Four traffic lights in a square, 250 m apart, with traffic between all ends. */
+/**
+ * Generates a 2 × 2 grid of traffic lights, 250 m apart, with six traffic flows. Returns the
+ * configuration file.
+ */
 export const makeSquare = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-square-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,16 +1,16 @@
-/** Proves that a network is read completely, or rejected with the faulty line. */
+/** A network is either parsed completely, or rejected with the number of the invalid line. */
 import { describe, expect, test } from 'vitest';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { twoLights } from './read-fixture.ts';
 
 const refused = async (text: string) =>
   readSumoNetwork([text]).then(
-    () => 'was read',
+    () => 'no error',
     (error: Error) => `${error.name}: ${error.message}`,
   );
 
-describe('reading a network', () => {
-  test('a network that arrives in pieces of any size is the same network', async () => {
+describe('parsing a network', () => {
+  test('the result does not depend on the chunk size', async () => {
     const whole = await readSumoNetwork([twoLights]);
     const pieces = twoLights.match(/[\s\S]{1,7}/g) ?? [];
     expect(await readSumoNetwork(pieces)).toEqual(whole);
@@ -24,7 +24,7 @@ describe('reading a network', () => {
     ]);
   });
 
-  test('a U-turn is one on either side of the road', async () => {
+  test('U-turns are recognised in both right-hand and left-hand traffic', async () => {
     const left = twoLights.replaceAll(' dir="l"', ' dir="T"');
     const turns = async (text: string) =>
       (await readSumoNetwork([text])).connections.map(({ direction }) => direction);
@@ -33,7 +33,7 @@ describe('reading a network', () => {
     );
   });
 
-  test('index 0 of a matrix row stands rightmost', async () => {
+  test('index 0 of a matrix row is the rightmost character', async () => {
     const { junctions } = await readSumoNetwork([twoLights]);
     const row = junctions[0]?.requests[3];
     expect([...(row?.foes ?? [])].sort()).toEqual([0, 1, 5, 6]);
@@ -43,35 +43,43 @@ describe('reading a network', () => {
   });
 
   test.each([
-    ['an empty file', '', 'line 1: there is no network in the file'],
-    ['only space', '\n \n', 'there is no network in the file'],
-    ['no XML', 'hello', 'line 1: this is no XML file'],
+    ['an empty file', '', 'line 1: the file contains no network'],
+    ['a file with only whitespace', '\n \n', 'the file contains no network'],
+    ['plain text', 'hello', 'line 1: not an XML file'],
     [
-      'another XML file',
+      'a different root element',
       '<routes/>',
-      'line 1: <routes> is the root, but a SUMO network’s is <net>',
+      'line 1: the root element is <routes>, but a SUMO network has <net>',
     ],
-    ['a wrong end', '<net>\n<edge id="a">\n</net>', 'line 3: Unexpected close tag'],
-    ['a lane without length', '<net>\n<edge id="a"><lane id="b" speed="1"/>', 'lacks length'],
+    ['a mismatched closing tag', '<net>\n<edge id="a">\n</net>', 'line 3: Unexpected close tag'],
     [
-      'a length in words',
-      '<net>\n<edge id="a"><lane id="b" speed="1" length="long"/>',
-      'line 2: <lane> has length="long", which is no number',
+      'a lane without a length',
+      '<net>\n<edge id="a"><lane id="b" speed="1"/>',
+      'is missing the attribute length',
     ],
-    ['a row of no junction', '<net>\n<request/></net>', 'line 2: <request> outside a <junction>'],
-    ['a phase of no light', '<net>\n<phase/></net>', 'line 2: <phase> outside a <tlLogic>'],
-  ])('%s is rejected with its line', async (_, text, message) => {
+    [
+      'a non-numeric length',
+      '<net>\n<edge id="a"><lane id="b" speed="1" length="long"/>',
+      'line 2: <lane> has length="long", which is not a number',
+    ],
+    [
+      'a request outside a junction',
+      '<net>\n<request/></net>',
+      'line 2: <request> outside a <junction>',
+    ],
+    ['a phase outside a program', '<net>\n<phase/></net>', 'line 2: <phase> outside a <tlLogic>'],
+  ])('%s is rejected with the line number', async (_, text, message) => {
     expect(await refused(text)).toContain(message);
   });
 
-  test('a file that is cut off anywhere is rejected, with the element that was open', async () => {
+  test('a file that is truncated at any point is rejected with the name of the open element', async () => {
     const end = twoLights.lastIndexOf('</net>');
     for (const length of [60, 700, 5000, twoLights.indexOf('<phase') + 9, end - 30, end]) {
       expect(await refused(twoLights.slice(0, length))).toMatch(
-        /^NetworkError: line \d+: (the file is cut off, inside <|there is no network)/,
+        /^NetworkError: line \d+: (the file is truncated inside <|the file contains no network)/,
       );
     }
     const message = await refused(twoLights.slice(0, twoLights.indexOf('<request')));
-    expect(message).toContain('cut off, inside <junction>');
+    expect(message).toContain('truncated inside <junction>');
   });
 });

@@ -1,4 +1,7 @@
-/** Proves how a SUMO process starts and reports errors, and that it never stays behind. */
+/**
+ * Tests how the SUMO process is started, how its errors are reported, and that it is never left
+ * running.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,21 +22,21 @@ import {
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-tellSumoLeftOut('that SUMO is started, spoken to and ended');
+tellSumoLeftOut('starting, querying and stopping SUMO');
 
-test('without SUMO, the error says how to install it', async () => {
+test('if SUMO is missing, the error explains how to install it', async () => {
   const environment = { PATH: '/nowhere', SUMO_HOME: '/nowhere/else' };
   expect(() => findSumo('sumo', environment)).toThrow(
-    'sumo was not found on PATH nor in SUMO_HOME (/nowhere/else); install Eclipse SUMO: apt-get install sumo',
+    'sumo was not found on PATH or in SUMO_HOME (/nowhere/else); install Eclipse SUMO: apt-get install sumo',
   );
   await expect(startSumo({ args: [], environment })).rejects.toMatchObject({ name: 'SumoError' });
 });
 
 test.skipIf(
   process.platform !== 'linux' || !hasSumo('sumo-gui', { ...process.env, DISPLAY: ':0' }),
-)('without a display, the error for a window says so', () => {
+)('sumo-gui is rejected if DISPLAY is not set', () => {
   expect(() => findSumo('sumo-gui', { ...process.env, DISPLAY: '' })).toThrow(
-    'sumo-gui needs an X display, and DISPLAY names none; leave out --gui',
+    'sumo-gui needs an X display, but DISPLAY is not set; omit --gui',
   );
 });
 
@@ -46,7 +49,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     return sumo;
   };
 
-  test('starts, answers, and has ended after close', async () => {
+  test('starts, responds to requests, and exits on close', async () => {
     const { client, pid, version, close } = await start();
     expect(version.software).toMatch(/^SUMO /);
     expect(version.api).toBeGreaterThanOrEqual(20);
@@ -58,7 +61,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     expect(lives(pid)).toBe(false);
   });
 
-  test('gives programs and links of a light as they are in the network', async () => {
+  test('reports the programs and links of a traffic light as defined in the network', async () => {
     const { client } = await start();
     const [program] = await client.ask(get(trafficLight, 'programs', 'C'));
     const links = await client.ask(get(trafficLight, 'controlledLinks', 'C'));
@@ -68,26 +71,26 @@ describe.skipIf(!isInstalled)('SUMO', () => {
   });
 
   test.each([
-    ['a configuration that is not there', ['-c', '/nowhere.sumocfg'], 'nowhere.sumocfg'],
-    ['an option that is unknown', ['--no-such-option'], 'no-such-option'],
-    ['a network that is not there', ['-n', '/nowhere.net.xml'], 'nowhere.net.xml'],
-  ])('passes on its complaint about %s', async (_, args, message) => {
+    ['a missing configuration', ['-c', '/nowhere.sumocfg'], 'nowhere.sumocfg'],
+    ['an unknown option', ['--no-such-option'], 'no-such-option'],
+    ['a missing network', ['-n', '/nowhere.net.xml'], 'nowhere.net.xml'],
+  ])('reports its error about %s', async (_, args, message) => {
     const started = startSumo({ args, environment: process.env });
     await expect(started).rejects.toMatchObject({
       name: 'SumoError',
-      message: expect.stringMatching(/^SUMO ended with code 1:\n {2}Error/),
+      message: expect.stringMatching(/^SUMO exited with code 1:\n {2}Error/),
     });
     await expect(started).rejects.toThrow(message);
   });
 
-  test('passes on where a file is wrong, which it says in further lines', async () => {
+  test('reports the location of a syntax error from the continuation lines of its message', async () => {
     const file = join(folder, 'cut.rou.xml');
     writeFileSync(file, '<routes>\n<vehicle id=');
     const started = startSumo({ args: ['-c', config, '-r', file], environment: process.env });
     await expect(started).rejects.toThrow(`In file '${file}'\n   At line/column `);
   });
 
-  test('drives the same traffic with the same seed, also where the scenario wants another each time', async () => {
+  test('simulates the same traffic for the same seed, even if the scenario sets `random`', async () => {
     const random = join(folder, 'random.sumocfg');
     const text = readFileSync(config, 'utf8');
     writeFileSync(random, text.replace('</configuration>', '<random v="true"/></configuration>'));
@@ -102,25 +105,25 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     expect(await speeds(random)).toEqual(seen);
   });
 
-  test('that is killed makes pending requests fail with the way it ended', async () => {
+  test('that is killed fails pending requests with the signal name', async () => {
     const { client, pid, ended, close } = await start();
     process.kill(pid, 'SIGKILL');
     await expect(client.step([], 3600)).rejects.toMatchObject({
       fault: 'closed',
-      message: expect.stringContaining('SUMO was ended by SIGKILL'),
+      message: expect.stringContaining('SUMO was terminated by SIGKILL'),
     });
     expect(await ended).toMatchObject({ signal: 'SIGKILL' });
     expect(await close()).toMatchObject({ signal: 'SIGKILL' });
   });
 
-  test('that ends by an error of its own gives its output as the reason', async () => {
+  test('that exits with an error fails pending requests with its error output', async () => {
     const { client } = await start();
-    // SUMO gives up over a state with too few letters.
+    // SUMO exits if a signal state has too few characters.
     const command = { ...get(trafficLight, 'state', 'C') };
     const short = Uint8Array.from([14, 0xc2, 0x20, 0, 0, 0, 1, 67, 12, 0, 0, 0, 1, 114]);
     const asked = client.ask({ ...command, name: 'a short state', code: 0xc2, bytes: short });
     await expect(asked).rejects.toThrow(
-      /^SUMO ended with code 1:\n {2}Error: Mismatching phase size/,
+      /^SUMO exited with code 1:\n {2}Error: Mismatching phase size/,
     );
   });
 
@@ -132,7 +135,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     expect(lives(pid)).toBe(false);
   });
 
-  test('that never listens is given up and killed', async () => {
+  test('that never starts listening is killed after a timeout', async () => {
     const home = join(folder, 'home');
     const file = join(home, 'bin', 'sumo');
     mkdirSync(join(home, 'bin'), { recursive: true });
@@ -140,12 +143,12 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     chmodSync(file, 0o755);
     const environment = { ...process.env, SUMO_HOME: home };
     await expect(startSumo({ args: [], environment, listenMsMax: 500 })).rejects.toThrow(
-      'SUMO does not listen after 500 ms',
+      'SUMO did not start listening within 500 ms',
     );
     expect(lives(Number(readFileSync(join(folder, 'pid'), 'utf8')))).toBe(false);
   });
 
-  test('that fails an assertion of its own is told apart from a wrong scenario', async () => {
+  test('that fails an assertion is reported as an internal error, not as an invalid scenario', async () => {
     const home = join(folder, 'asserting');
     mkdirSync(join(home, 'bin'), { recursive: true });
     const words = 'sumo: MSLane.cpp:373: Assertion false failed.';
@@ -153,12 +156,12 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     writeFileSync(join(home, 'bin/sumo'), script, { mode: 0o755 });
     const environment = { ...process.env, SUMO_HOME: home };
     await expect(startSumo({ args: [], environment })).rejects.toThrow(
-      `at a fault of its own; try another --seed, or a newer SUMO:\n  ${words}`,
+      `because of an internal error; try another --seed or a newer SUMO:\n  ${words}`,
     );
   });
 
   test.each(['SIGKILL', 'SIGTERM'] as const)(
-    'ends when its client’s process has %s',
+    'exits when its client process receives %s',
     async (signal) => {
       const program = here(`../../../node_modules/.cache/greenwave-sumo-${process.pid}`);
       onTestFinished(() => rmSync(program, { recursive: true, force: true }));

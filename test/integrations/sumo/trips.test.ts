@@ -1,4 +1,4 @@
-/** Proves which figures of a run are read from the files that SUMO writes at its end. */
+/** Tests the statistics that are computed from SUMO's tripinfo and statistics files. */
 import { expect, test } from 'vitest';
 import { readStatistics, readTrips } from '../../../integrations/sumo/trips.ts';
 
@@ -12,7 +12,7 @@ const arrived = { depart: 10, departDelay: 4, arrival: 60, duration: 50, timeLos
 const driving = { depart: 20, departDelay: 0, arrival: -1, duration: 30, timeLoss: 10 };
 const outside = { depart: -1, departDelay: 30, arrival: -1, duration: 0, timeLoss: 0 };
 
-test('delay includes vehicles that are still driving or could not start; CO2 is the sum of all', () => {
+test('delay includes vehicles that are still driving or could not depart, and CO2 is summed over all', () => {
   const trips = [
     trip({ ...arrived, waitingTime: 8, waitingCount: 2 }, 250_000),
     trip({ ...driving, waitingTime: 2, waitingCount: 1 }, 750_000),
@@ -32,32 +32,32 @@ test('delay includes vehicles that are still driving or could not start; CO2 is 
   });
 });
 
-test('those who walk are counted once, with what they lost on all their ways', () => {
+test('each pedestrian is counted once, with the total time loss of all their walks', () => {
   const walk = (timeLoss: number) => `<walk depart="0" arrival="50" timeLoss="${timeLoss}"/>`;
   const person = (...walks: string[]) => `<personinfo id="a">${walks.join('')}</personinfo>`;
   const text = `<tripinfos>${person(walk(10), walk(20))}${person(walk(6))}${person()}</tripinfos>`;
   expect(readTrips(text)).toMatchObject({ vehicles: 0, people: 2, meanPeopleDelayS: 18 });
 });
 
-test('those who are still walking count as people, but SUMO does not say what they lost', () => {
+test('pedestrians who are still walking are counted, but excluded from the mean delay', () => {
   const walk = (arrival: number, timeLoss: number) =>
     `<personinfo id="a"><walk depart="0" arrival="${arrival}" timeLoss="${timeLoss}"/></personinfo>`;
   const text = `<tripinfos>${walk(50, 12)}${walk(-1, 0)}</tripinfos>`;
   expect(readTrips(text)).toMatchObject({ people: 2, meanPeopleDelayS: 12 });
 });
 
-test('times may be written with hours and minutes', () => {
+test('times can be in [D:]HH:MM:SS format', () => {
   const times =
     'depart="00:00:10" departDelay="00:01:00" arrival="01:00:00" timeLoss="1:00:00:05.5"';
   const { meanDelayS } = readTrips(`<tripinfos><tripinfo ${times}/></tripinfos>`);
   expect(meanDelayS).toBe(86_465.5);
 });
 
-test('a run without vehicles has figures too', () => {
+test('a run without vehicles has statistics of zero', () => {
   expect(readTrips('<tripinfos/>')).toMatchObject({ vehicles: 0, meanDelayS: 0, co2Kg: 0 });
 });
 
-test('teleports, collisions and emergency stops come from the statistics', () => {
+test('teleports, collisions and emergency stops are read from the statistics file', () => {
   const text = `<statistics><teleports total="2" jam="2"/>
     <safety collisions="1" emergencyStops="3" emergencyBraking="0"/></statistics>`;
   expect(readStatistics(text)).toEqual({ teleports: 2, collisions: 1, emergencyStops: 3 });

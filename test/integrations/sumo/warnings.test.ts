@@ -1,8 +1,8 @@
-/** Proves that each kind of SUMO's warnings is told once. */
+/** Each kind of SUMO warning is reported only once. */
 import { expect, test } from 'vitest';
 import { WarningCollector, warningText } from '../../../integrations/sumo/warnings.ts';
 
-test('warnings that differ in names and numbers alone are counted', () => {
+test('warnings that differ only in ids and numbers are grouped and counted', () => {
   const collector = new WarningCollector();
   const jam = (car: string, time: number) =>
     `Warning: Teleporting vehicle '${car}', time=${time}.\n`;
@@ -10,7 +10,7 @@ test('warnings that differ in names and numbers alone are counted', () => {
   collector.write(`${jam('b', 310.5)}Error: none\nWarning: Route file sho`);
   collector.write(`uld be sorted!\n${jam('c', 320)}`);
   expect(collector.list().map(warningText)).toEqual([
-    "SUMO warns: Teleporting vehicle 'a', time=300. (and 2 more of this kind)",
-    'SUMO warns: Route file should be sorted!',
+    "SUMO warning: Teleporting vehicle 'a', time=300. (and 2 more of this kind)",
+    'SUMO warning: Route file should be sorted!',
   ]);
 });

@@ -1,4 +1,7 @@
-/** Proves that XML of unknown origin is read safely: no entities, limited depth, no prototypes. */
+/**
+ * Untrusted XML is parsed safely: custom entities, excessive nesting and prototype pollution are
+ * rejected.
+ */
 import { expect, test } from 'vitest';
 import { readSumoConfig } from '../../../integrations/sumo/config.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
@@ -8,27 +11,46 @@ import { ATTRIBUTES_MAX, DEPTH_MAX, VALUE_CHARACTERS_MAX } from '../../../integr
 const laughs = '<!DOCTYPE net [\n<!ENTITY a "ha">\n<!ENTITY b "&a;&a;&a;">\n]>\n<net x="&b;"/>';
 const names = Array.from({ length: ATTRIBUTES_MAX + 1 }, (_, k) => `a${k}="1"`).join(' ');
 const rows: readonly [string, string, RegExp][] = [
-  ['entities of its own', laughs, /^line \d: it has a DOCTYPE/],
-  ['another file', '<!DOCTYPE net SYSTEM "file:///etc/passwd"><net/>', /^line 1: it has a DOCTYPE/],
+  ['a custom entity', laughs, /^line \d: the file has a DOCTYPE/],
   [
-    'a reference to nothing',
+    'an external DTD',
+    '<!DOCTYPE net SYSTEM "file:///etc/passwd"><net/>',
+    /^line 1: the file has a DOCTYPE/,
+  ],
+  [
+    'an undefined entity reference',
     '<net>\n<edge id="&constructor;"/></net>',
     /^line 2: Invalid character/,
   ],
-  ['the prototype', '<net>\n<edge __proto__="1" id="a"/></net>', /^line 2: an attribute is called/],
-  ['a method', '<net>\n<edge hasOwnProperty="1" id="a"/></net>', /^line 2: an attribute is called/],
-  ['depth without end', '<net>'.repeat(100_000), /^line 1: <net> is nested deeper than/],
-  ['too many attributes', `<net ${names}/>`, /^line 1: <net> has 257 attributes/],
-  ['a value without end', `<net a="${'x'.repeat(VALUE_CHARACTERS_MAX + 1)}"/>`, /^line 1: /],
+  [
+    'an attribute named __proto__',
+    '<net>\n<edge __proto__="1" id="a"/></net>',
+    /^line 2: the attribute name __proto__ is not allowed/,
+  ],
+  [
+    'an attribute named after an Object method',
+    '<net>\n<edge hasOwnProperty="1" id="a"/></net>',
+    /^line 2: the attribute name hasOwnProperty is not allowed/,
+  ],
+  ['excessive nesting', '<net>'.repeat(100_000), /^line 1: <net> is nested more than/],
+  ['an element with too many attributes', `<net ${names}/>`, /^line 1: <net> has 257 attributes/],
+  [
+    'an oversized attribute value',
+    `<net a="${'x'.repeat(VALUE_CHARACTERS_MAX + 1)}"/>`,
+    /^line 1: /,
+  ],
 ];
 
-test.each(rows)('%s is rejected with its line, in every kind of file', async (_, text, message) => {
-  await expect(readSumoNetwork([text])).rejects.toThrow(message);
-  expect(() => readSumoConfig(text)).toThrow(message);
-  expect(() => readTrips(text)).toThrow(message);
-});
+test.each(rows)(
+  '%s is rejected with the line number, in every file type',
+  async (_, text, message) => {
+    await expect(readSumoNetwork([text])).rejects.toThrow(message);
+    expect(() => readSumoConfig(text)).toThrow(message);
+    expect(() => readTrips(text)).toThrow(message);
+  },
+);
 
-test('elements up to the greatest allowed depth are read', async () => {
+test('elements are parsed up to the maximum depth', async () => {
   const text = `<net>${'<param>'.repeat(DEPTH_MAX - 1)}${'</param>'.repeat(DEPTH_MAX - 1)}</net>`;
   expect((await readSumoNetwork([text])).edges.size).toBe(0);
 });

@@ -1,4 +1,7 @@
-/** Districts of Synchro’s UTDF files have the timing of the file, however it was saved. */
+/**
+ * A district imported from a Synchro UTDF file has the file's timing, regardless of how the file
+ * was saved.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
@@ -10,7 +13,7 @@ const text = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
 const districtOf = (from: string) => importUtdf(from, { name: 'main' }).district;
 const [first, second] = districtOf(text).intersections;
 
-test('phases, ambers, clearances, cycle and offset are those of the file', () => {
+test('phases, amber and clearance times, cycle length and offset match the file', () => {
   expect(first?.groups.find(({ id }) => id === 'W-sr')).toMatchObject({
     number: 2,
     minGreenS: 10,
@@ -28,7 +31,8 @@ test('phases, ambers, clearances, cycle and offset are those of the file', () =>
   expect(program?.timetable?.greens).toMatchObject({
     'W-sr': [{ fromS: 13, untilS: 45.5 }],
     'W-ped': [{ fromS: 13, untilS: 33.5 }],
-    // The arrow, then as long as the traffic straight ahead beside it.
+    // The left turn is first protected, and then permissive until the adjacent through movement
+    // ends.
     'W-l': [
       { fromS: 0, untilS: 11 },
       { fromS: 15, untilS: 45.5, permissive: true, amberS: 3.5 },
@@ -36,7 +40,7 @@ test('phases, ambers, clearances, cycle and offset are those of the file', () =>
   });
 });
 
-test('stages, and who yields to whom, follow from rings and barriers', () => {
+test('stages and yield relations are derived from rings and barriers', () => {
   expect(first?.stages.map(({ id }) => id)).toEqual(['1+5', '2+6', '3+7', '4+8']);
   expect(first?.stages[1]).toMatchObject({
     green: expect.arrayContaining(['W-sr', 'E-sr', 'W-ped', 'E-ped']),
@@ -48,7 +52,7 @@ test('stages, and who yields to whom, follow from rings and barriers', () => {
   expect(second?.groups.map(({ id }) => id)).toEqual(['S-srl', 'N-srl', 'W-srl', 'E-srl']);
 });
 
-test('streets lead over bends, in metres', () => {
+test('links pass through bend nodes, and their lengths are converted to metres', () => {
   expect(districtOf(text).links).toEqual([
     expect.objectContaining({ from: '2', to: '1', lengthM: 304.8, speedMps: 17.88, lanes: 2 }),
     expect.objectContaining({ from: '1', to: '2', toGroups: ['W-srl'] }),
@@ -57,43 +61,46 @@ test('streets lead over bends, in metres', () => {
 
 test.each([
   ['Windows', text.replaceAll('\n', '\r\n')],
-  ['a spreadsheet, padded', text.replace(/^.*$/gm, (line) => `${line},,,`)],
+  ['a spreadsheet that pads rows', text.replace(/^.*$/gm, (line) => `${line},,,`)],
   [
     'a spreadsheet with decimal commas',
     text.replaceAll(',', ';').replaceAll(/(\d)\.(\d)/g, '$1,$2'),
   ],
-  ['a program that writes tabs', text.replaceAll(',', '\t')],
-  ['somebody who added a title', `Main Street\n\n${text}`],
-  ['a program that writes small letters', text.toLowerCase()],
+  ['a program that uses tab separators', text.replaceAll(',', '\t')],
+  ['a user who added a title', `Main Street\n\n${text}`],
+  ['a program that writes lower case', text.toLowerCase()],
 ])('a file saved by %s gives the same district', (_, saved) => {
   expect(districtOf(saved)).toEqual(districtOf(text));
 });
 
 test.each([
-  [text.replace('[Phases]', '[Other]'), 'it has no table [Phases]'],
+  [text.replace('[Phases]', '[Other]'), 'the file has no table [Phases]'],
   [text.replace('Yellow,1,3,', 'Yellow,1,,'), 'phase 1 of node 1 has no Yellow in [Phases]'],
   [text.replace(/^Cycle Length,2.*$/m, ''), 'node 2 has no Cycle Length in [Timeplans]'],
   [text.replace(/^BRP.*$/gm, ''), 'node 1 has no BRP in [Phases]'],
-])('an incomplete file is refused with the reason', (damaged, reason) => {
+])('an incomplete file is rejected with the reason', (damaged, reason) => {
   expect(() => districtOf(damaged)).toThrow(reason);
 });
 
 test.each([
-  ['Phase1,2,,2,,,2,,,1,,,1,,,', 'Phase1,2,,2,,,2,,,2,,,1,,,', 'it is left out', ['1']],
-  ['Phase1,2,,2,', 'Phase1,2,2,2,', 'whoever turns yields on a round green', ['1', '2']],
-])('traffic that would cross in one phase is found: %s', (filed, wrong, end, left) => {
+  ['Phase1,2,,2,,,2,,,1,,,1,,,', 'Phase1,2,,2,,,2,,,2,,,1,,,', 'the controller is skipped', ['1']],
+  ['Phase1,2,,2,', 'Phase1,2,2,2,', 'turning traffic yields on a circular green', ['1', '2']],
+])('conflicting movements in one phase are detected: %s', (filed, wrong, end, left) => {
   const { district, warnings } = importUtdf(text.replace(filed, wrong), { name: 'main' });
-  expect(warnings[0]?.message).toContain(`cross in the same phase: ${end}`);
+  expect(warnings[0]?.message).toContain(`conflict but are green at the same time: ${end}`);
   expect(district.intersections.map(({ id }) => id)).toEqual(left);
 });
 
-/** The side street of node 1 comes from the south-west, and its right turn has an arrow in phase 1. */
+/**
+ * A variant in which the side street of node 1 comes from the south-west, and its right turn is
+ * protected in phase 1.
+ */
 const skewed = text
   .replace('INTID,NB,SB', 'INTID,NE,SW')
   .replace('NBL,NBT,NBR,SBL,SBT,SBR', 'NEL,NET,NER,SWL,SWT,SWR')
   .replace('Phase1,1,3,8,,', 'Phase1,1,3,8,1,');
 
-test('where streets meet at a slant, turns cross only if the streets that they lead to say so', () => {
+test('at a skewed intersection, conflicts between turns are derived from their exit streets', () => {
   expect(importUtdf(skewed, { name: 'main' }).warnings).toEqual([]);
   const wrong = skewed.replace('Phase1,1,3,8,1,', 'Phase1,1,1,8,1,');
   expect(districtOf(wrong).intersections.map(({ id }) => id)).toEqual(['2']);
@@ -101,8 +108,8 @@ test('where streets meet at a slant, turns cross only if the streets that they l
 
 test.each([
   ['within the cycle', '0,13,50.5,62.5,0,15,50.5,62.5', 13],
-  ['over its end', '76,89,36.5,48.5,76,1,36.5,48.5', 89],
-])('lamps of phases in both rings have one green %s', (_, starts, fromS) => {
+  ['across the end of the cycle', '76,89,36.5,48.5,76,1,36.5,48.5', 89],
+])('a signal group with phases in both rings has one continuous green %s', (_, starts, fromS) => {
   const both = text
     .replace('Phase1,1,3,8,,7,4,,5,2,,1,6,,,', 'Phase1,1,3,8,,7,4,,5,2,2,1,6\nPhase2,1,,,,,,,,,6')
     .replace(/^LocalStart,1,.*/m, `LocalStart,1,${starts}`);
@@ -111,7 +118,7 @@ test.each([
   ]);
 });
 
-test('vehicles whose split is below their minimum green are served by stages, in step with the file', () => {
+test('if a split is below the minimum green, the program is imported as stages with the file’s offset', () => {
   const short = text
     .replace('MinGreen,2,10,8', 'MinGreen,2,10,25.1')
     .replace('LocalStart,2,0,60', 'LocalStart,2,5,65');
@@ -122,20 +129,22 @@ test('vehicles whose split is below their minimum green are served by stages, in
   expect(program).not.toHaveProperty('timetable');
 });
 
-test('an overlap stays green into a phase that is too short for its minimum green alone', () => {
+test('an overlap stays green into a phase that is shorter than the overlap’s minimum green', () => {
   const overlap = text.replace(/^Phase1,1,.*/m, 'Phase1,1,3,8,,7,4,,5,2,2,1,6\nPhase2,1,,,,,,,,,3');
   const greens = districtOf(overlap).intersections[0]?.programs?.[0]?.timetable?.greens;
   expect(greens?.['W-r']).toEqual([{ fromS: 13, untilS: 57.5 }]);
 });
 
-test('a phase that is too short for lamps which have another green is named', () => {
+test('a phase that is too short for a group with another green is reported', () => {
   const { warnings } = importUtdf(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
     name: 'main',
   });
-  expect(warnings[0]?.message).toContain('E-l in phase 1: skipped under fixed control');
+  expect(warnings[0]?.message).toContain(
+    'E-l in phase 1, which will be skipped under fixed-time control',
+  );
 });
 
-test('a city runs it, and under fixed control to the second', async () => {
+test('the imported district runs safely in simulation, with exact timing under fixed-time control', async () => {
   const made = districtOf(text);
   const checked = checkDistrict({
     ...made,
@@ -163,7 +172,7 @@ test('a city runs it, and under fixed control to the second', async () => {
   for (const seconds of lasted.slice(1)) expect(seconds).toBeCloseTo(32.5, 0);
 });
 
-/** The same streets with a second timing plan, as Synchro writes several. */
+/** The same network with two timing plans, in Synchro's multi-plan format. */
 const withPlans = text.replace(/\[Timeplans\][\s\S]*/, (timing) => {
   const planned = (id: string, given: string) =>
     given.replace(/^([\w ]+,)(\w+,)/gm, (_, name: string, node: string) =>
@@ -175,17 +184,17 @@ const withPlans = text.replace(/\[Timeplans\][\s\S]*/, (timing) => {
   return planned('AM', timing) + planned('PM', evening);
 });
 
-test('of several timing plans the one that is named is imported, and else all that fit to the first', () => {
+test('only the selected timing plan is imported, or by default all plans compatible with the first', () => {
   const morning = importUtdf(withPlans, { name: 'main', plan: 'AM' });
   expect(morning.district).toEqual(districtOf(text));
   expect(morning.warnings).toEqual([
-    { place: 'timing plan AM', message: 'is imported; the file also has PM' },
+    { place: 'timing plan AM', message: 'imported; the file also contains PM' },
   ]);
   const evening = importUtdf(withPlans, { name: 'main', plan: 'pm' }).district.intersections;
   expect(evening[0]?.programs?.[0]?.offsetS).toBe(20);
   expect(evening[1]?.groups.map(({ minGreenS }) => minGreenS)).toEqual([8, 8, 12, 12]);
   expect(() => importUtdf(withPlans, { name: 'main', plan: 'noon' })).toThrow(
-    'it has no timing plan noon, but AM, PM',
+    'timing plan noon not found (available plans: AM, PM)',
   );
   const { plans, ...others } = districtOf(withPlans);
   expect(others).toEqual(districtOf(text));
@@ -206,21 +215,29 @@ test('of several timing plans the one that is named is imported, and else all th
 });
 
 test.each([
-  ['Cycle Length,2,PM,90', 'Cycle Length,2,PM,60', 'lacks 2: their cycle is not 90 s'],
-  ['Yellow,2,PM,3.5', 'Yellow,2,PM,4', 'lacks 2: their phases or changes are others'],
+  ['Cycle Length,2,PM,90', 'Cycle Length,2,PM,60', 'omits 2: their cycle length is not 90 s'],
+  [
+    'Yellow,2,PM,3.5',
+    'Yellow,2,PM,4',
+    'omits 2: they have different phases or longer clearance times than in the first plan',
+  ],
   [
     'LocalStart,1,PM,0,13',
     'LocalStart,1,PM,60,13',
-    'lacks 1: the order of their phases is another',
+    'omits 1: their phase sequence differs from the first plan',
   ],
   [
     'MinGreen,1,PM,5,10,5,8',
     'MinGreen,1,PM,5,10,5,',
-    'lacks 1: their phases or changes are others',
+    'omits 1: they have different phases or longer clearance times than in the first plan',
   ],
-  ['Cycle Length,1,PM,90', 'Cycle Length,1,PM,', 'lacks 1, 2: it has no complete timing for them'],
+  [
+    'Cycle Length,1,PM,90',
+    'Cycle Length,1,PM,',
+    'omits 1, 2: their timing is missing or incomplete',
+  ],
 ])(
-  'what does not fit to the first plan is named and left out: %s as %s',
+  'a controller that is incompatible with the first plan is reported and omitted: %s replaced by %s',
   (filed, other, reason) => {
     const { district, warnings } = importUtdf(withPlans.replace(filed, other), { name: 'main' });
     expect(warnings).toContainEqual({ place: 'timing plan PM', message: reason });
@@ -230,7 +247,7 @@ test.each([
   },
 );
 
-test('what the first plan lacks is in no other, or that would be in force all day', () => {
+test('a controller omitted from the first plan is omitted from all, because another would apply all day', () => {
   const short = withPlans.replace('Cycle Length,2,AM,90', 'Cycle Length,2,AM,60');
   expect(districtOf(short).plans?.map((one) => one.intersections.map(({ id }) => id))).toEqual([
     ['1'],
@@ -238,53 +255,55 @@ test('what the first plan lacks is in no other, or that would be in force all da
   ]);
 });
 
-test('a stage that is too short for its crossing gets time from the others, and the main street keeps its start', () => {
+test('a stage that is too short for its crossing takes time from the others, and the main street keeps its start', () => {
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
   const { district, warnings } = importUtdf(slow, { name: 'main' });
   const [part] = district.plans?.[1]?.intersections ?? [];
-  // Filed: 15, 35.5, 12 and 27.5 from second 20.
-  // The last needs 8 + 24; the others can spare 6, 13.5 and 3.
+  // The file's splits are 15, 35.5, 12 and 27.5 s, with an offset of 20 s. The last stage needs 8 +
+  // 24 s, and the others can spare 6, 13.5 and 3 s.
   expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
   expect(part?.offsetS).toBe(21.2);
-  expect(warnings.at(-1)?.message).toContain('has other splits at 1 (4.5 s)');
+  expect(warnings.at(-1)?.message).toContain('splits adjusted at 1 (4.5 s)');
   expect(checkDistrict(district)).not.toHaveProperty('problems');
 });
 
-test('an intersection whose minimums exceed the cycle is in no plan', () => {
+test('an intersection whose minimum times exceed the cycle length is omitted from all plans', () => {
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,60,,12,,14');
   const { district, warnings } = importUtdf(slow, { name: 'main' });
   expect(district.plans?.[0]?.intersections.map(({ id }) => id)).toEqual(['2']);
-  expect(warnings.at(-2)?.message).toContain('lacks 1: the cycle is too short');
-  expect(warnings.at(-1)?.message).toBe('lacks all that AM lacks');
+  expect(warnings.at(-2)?.message).toContain('omits 1: the cycle is too short');
+  expect(warnings.at(-1)?.message).toBe('omits the intersections that AM omits');
 });
 
-test('a plan with shorter ambers has those of the first', () => {
+test('a plan with shorter amber times uses those of the first plan', () => {
   const { district, warnings } = importUtdf(withPlans.replace('Yellow,2,PM,3.5', 'Yellow,2,PM,3'), {
     name: 'main',
   });
   expect(district).toEqual(districtOf(withPlans));
-  expect(warnings.at(-1)?.message).toContain('longer ambers or clearances of the first plan at 2');
+  expect(warnings.at(-1)?.message).toContain(
+    "first plan's longer amber or red clearance times at 2",
+  );
 });
 
 const tempe = new URL('../../../../shared/field/tempe/UTDF.csv', import.meta.url);
-if (!existsSync(tempe)) console.log(`left out: the city of Tempe, ${tempe.pathname} is absent`);
+if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe.pathname} does not exist`);
 
 test.runIf(existsSync(tempe))(
-  'a real city of 243 signals has the file’s phases, cycles, offsets, ambers and red clearances',
+  'a real city of 243 signals is imported with the file’s phases, cycles, offsets and clearance times',
   () => {
     const saved = readFileSync(tempe, 'utf8');
-    // Streets have an `Offset`, too.
+    // Search only from [Timeplans] onwards, because links also have an `Offset` record.
     const [, timing = ''] = saved.split('[Timeplans]');
     const { intersections, links = [] } = districtOf(saved);
     expect(intersections).toHaveLength(227);
     expect(links.length).toBeGreaterThan(500);
     const valuesOf = (record: string, id: string) =>
       new RegExp(`^${record},${id},([^\r\n]*)`, 'm').exec(timing)?.[1]?.split(',') ?? [];
-    /** The phases that give the lanes of a node a green of their own. */
+    /** The [Lanes] table lists the protected phase of each lane group. */
     const [, lanes = ''] = saved.split('[Lanes]');
     const lanePhases = (id: string) =>
       (new RegExp(`^Phase1,${id},([^\r\n]*)`, 'm').exec(lanes)?.[1]?.split(',') ?? [])
-        // Two columns for people follow.
+        // Excludes the two pedestrian columns that follow.
         .slice(0, 30)
         .map(Number)
         .filter((phase) => phase > 0);
@@ -302,7 +321,7 @@ test.runIf(existsSync(tempe))(
       }
       for (const phase of lanePhases(id)) expect(phases).toContain(phase);
     }
-    // Its lamps belong to two phases, and clear as the longer one does.
+    // This signal group belongs to two phases, and uses the longer red clearance.
     expect(longer).toEqual(['90 E-sl']);
     expect(checkDistrict(districtOf(saved))).not.toHaveProperty('problems');
   },

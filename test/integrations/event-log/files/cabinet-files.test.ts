@@ -1,4 +1,6 @@
-/** What the processes of a cabinet have written is one log, also after a power cut. */
+/**
+ * The log files of a cabinet's processes are merged into one event log, even after a power failure.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -17,7 +19,7 @@ const event = (afterS: number, code: number) => ({ at: MAY + afterS * 1000, code
 const line = (counter: number, ...events: ReturnType<typeof event>[]) =>
   recordText({ run: 'k3x9a1', counter, events });
 
-/** Writes files, by writer, and reads them back as `seconds code`. */
+/** Writes one log file per writer, and reads the merged events back as `seconds code`. */
 const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -38,7 +40,7 @@ const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) =>
   return { events, notes };
 };
 
-test('a record is read as it was written, and no part of one is a record', () => {
+test('a record round-trips, and a truncated record is rejected', () => {
   const record = { run: 'k3x9a1', counter: 7, events: [event(1.2, 1), event(1.9, 82)] };
   const text = recordText(record);
   expect(readRecord(text)).toEqual(record);
@@ -47,7 +49,7 @@ test('a record is read as it was written, and no part of one is a record', () =>
   }
 });
 
-test('events of lamp driver and node come in order of time, also those that were known late', async () => {
+test('lamp driver and node events are merged in time order, including events that were logged late', async () => {
   const { events } = await readBack({
     lamps: `\n${line(1, event(0, 1))}\n\n${line(2, event(20, 7), event(20, 8))}\n${line(3, event(400, 1))}\n`,
     'node-n1': `\n${line(1, event(1, 43))}\n${line(2, event(26, 131), event(20, 4))}\n`,
@@ -55,18 +57,18 @@ test('events of lamp driver and node come in order of time, also those that were
   expect(events).toEqual(['0 1', '1 43', '20 4', '20 7', '20 8', '26 131', '400 1']);
 });
 
-test('what a power cut has left is left out with a word, and what was written twice counts once', async () => {
+test('truncated records are skipped with a warning, and duplicate records are read once', async () => {
   const whole = line(2, event(5, 8));
   const { events, notes } = await readBack({
     lamps: `\n${line(1, event(0, 1))}\n${whole.slice(0, 30)}\n${whole}\n${whole}\n\0\0\0\0`,
   });
   expect(events).toEqual(['0 1', '5 8']);
   expect(notes).toEqual([
-    'lamps.log: 2 records are left out, because a power cut or a full disk has cut them off',
+    'lamps.log: 2 records were skipped because a power failure or a full disk truncated them',
   ]);
 });
 
-test('a full file goes on in the next, and old events are left out on demand', async () => {
+test('a rotated file is read before the current file, and events before the start time are skipped', async () => {
   const files = {
     'lamps.old': `\n${line(1, event(0, 1))}\n${line(2, event(10, 8))}\n`,
     lamps: `\n${line(3, event(20, 1))}\n`,
@@ -75,7 +77,7 @@ test('a full file goes on in the next, and old events are left out on demand', a
   expect((await readBack(files, MAY + 5_000)).events).toEqual(['10 8', '20 1']);
 });
 
-test('reading begins near the wanted time, however long the file is, and misses nothing', async () => {
+test('seeking to a start time in a long file loses no events', async () => {
   const lines = Array.from({ length: 5_000 }, (_, k) => line(k + 1, event(k, 1), event(k, 8)));
   const files = { lamps: `\n${lines.join('\n\n')}\n` };
   for (const sinceS of [0, 1, 1_700, 4_998, 4_999, 5_000]) {

@@ -1,4 +1,4 @@
-/** The file of detectors may be CSV or JSON, with the usual names of columns. */
+/** The detector file can be CSV or JSON, and can use the common column names. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,11 +27,11 @@ test.each([
     'DeviceId,Phase,Function,Parameter\n12,2,Advance,1\n12,4,Stopbar Count,7\n12,2,Advance,1\n',
   ],
   [
-    'CSV of a spreadsheet',
+    'CSV exported from a spreadsheet',
     'signal id;detector;phase;type\r\n12,0;1;2;advance\r\n12;7;4;Stopbar Count',
   ],
-  ['a list in JSON', JSON.stringify([row, other], null, 2)],
-  ['an object a line', `${JSON.stringify(row)}\n${JSON.stringify(other)}\n`],
+  ['a JSON array', JSON.stringify([row, other], null, 2)],
+  ['JSON lines', `${JSON.stringify(row)}\n${JSON.stringify(other)}\n`],
 ])('%s', async (_, text) => {
   expect(await read(text)).toEqual(DETECTORS);
 });
@@ -39,10 +39,10 @@ test.each([
 test.each([
   ['DeviceId,Phase,Function,Parameter\n', /detectors lists no detectors$/],
   ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be a whole number, but/],
-  ['DeviceId,Phase,Parameter\n12,2,1', /:1 names no column Function, but “DeviceId,Phase,Param/],
+  ['DeviceId,Phase,Parameter\n12,2,1', /:1 has no column Function \(found “DeviceId,Phase,Param/],
   ['[{"DeviceId": 12}]', /, entry 1: Phase must be a whole number, but is “”; correct the row$/],
   ['{"DeviceId": 12\n', /:1 is not valid JSON: /],
   ['[null]', /, entry 1: Phase must be a whole number/],
-])('%j is rejected with the place and the cause', async (text, message) => {
+])('%j is rejected with the location and the cause', async (text, message) => {
   await expect(read(text)).rejects.toThrow(message);
 });

@@ -1,4 +1,4 @@
-/** Logs may be given in any order, may overlap, and may themselves be in disorder. */
+/** Log files can be given in any order, can overlap, and can contain unsorted events. */
 import { expect, test } from 'vitest';
 import { eventsInOrder } from '../../../../integrations/event-log/files/events-in-order.ts';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
@@ -7,7 +7,7 @@ import { readWritten } from '../written-log.ts';
 
 const BEGIN = Date.UTC(2026, 4, 12, 8);
 const HOUR_S = 3_600;
-/** An event every minute, for three hours. */
+/** Generates one event per minute for three hours. */
 const eventsOf = (device: string): LogEvent[] =>
   Array.from({ length: 180 }, (_, k) => {
     return { at: BEGIN + k * 60_000, device, code: 82, parameter: k % 8 };
@@ -16,7 +16,7 @@ const ALL = eventsOf('12');
 const within = (from: number, to: number) =>
   ALL.filter(({ at }) => at >= BEGIN + from * HOUR_S * 1000 && at < BEGIN + to * HOUR_S * 1000);
 
-test('files of one cabinet are one log, whatever their order and format', async () => {
+test('the files of one controller are merged regardless of their order and format', async () => {
   const files = {
     '12_2026_05_12_1000.csv': asCsv(within(2, 3)),
     '12_2026_05_12_0800.dat': asEconolite(BEGIN, within(0, 1)),
@@ -25,21 +25,21 @@ test('files of one cabinet are one log, whatever their order and format', async 
   expect((await readWritten(files)).events).toEqual(ALL);
 });
 
-test('what several files have counts once', async () => {
+test('events that appear in several files are deduplicated', async () => {
   const files = { a: asCsv(within(0, 2)), b: asCsv(within(1, 3)), c: asCsv([...ALL, ...ALL]) };
   expect((await readWritten(files)).events).toEqual(ALL);
 });
 
-test('a log without events does not matter', async () => {
+test('logs without events are ignored', async () => {
   expect((await readWritten({ a: '', b: asCsv([]), c: asCsv(ALL) })).events).toEqual(ALL);
 });
 
-test('logs in disorder are sorted', async () => {
+test('unsorted logs are sorted', async () => {
   const { events } = await readWritten({ log: asCsv([...ALL].reverse()) });
   expect(events).toEqual(ALL);
 });
 
-test('cabinets that were logged side by side keep their own events', async () => {
+test('simultaneous events from different controllers are not deduplicated', async () => {
   const other = eventsOf('9');
   const files = { all: asCsv([...ALL, ...other]), again: asCsv(other) };
   const { events } = await readWritten(files);
@@ -47,7 +47,7 @@ test('cabinets that were logged side by side keep their own events', async () =>
   expect(events.filter(({ device }) => device === '9')).toEqual(other);
 });
 
-test('a date that proves the day to stand first is heeded in the whole log', async () => {
+test('an unambiguous day-first date sets the date order for the whole log', async () => {
   const rows = ['time,event,param', '12/05/2026 23:59:59,82,1', '13/05/2026 00:00:01,81,1'];
   const { events } = await readWritten({ log: rows.join('\n') });
   expect(events.map(({ at }) => at)).toEqual([
@@ -61,7 +61,7 @@ test.each([
   ['ECON_10.0.0.1_2026_05_12_0800.datZ', 'ECON_10.0.0.1'],
   ['Main St 2026-05-12.csv', 'Main St'],
   ['7185.xml', '7185'],
-])('the log %s is of the cabinet %s', async (name, device) => {
+])('the file name %s yields the device id %s', async (name, device) => {
   const [event] = (await readWritten({ [name]: asEconolite(BEGIN, within(0, 1)) })).events;
   expect(event?.device).toBe(device);
 });

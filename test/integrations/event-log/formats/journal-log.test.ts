@@ -1,4 +1,4 @@
-/** A journal of a district is read as the event logs of its intersections. */
+/** A district's journal can be read as the event logs of its intersections. */
 import { expect, test } from 'vitest';
 import { FORCE_OFF, GREEN, WALK } from '../../../../integrations/event-log/event-codes.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
@@ -14,7 +14,7 @@ const journal = async () => {
   return lines;
 };
 
-test('the greens of a journal are those of its lamps, and have their reasons', async () => {
+test('the green events match the lamp states in the journal, and include termination reasons', async () => {
   const lines = await journal();
   const shown = new Map<string, Lamps>();
   let greens = 0;
@@ -33,20 +33,22 @@ test('the greens of a journal are those of its lamps, and have their reasons', a
   expect(events.filter(({ code }) => code === GREEN || code === WALK)).toHaveLength(greens);
   expect(events.some(({ code }) => code === FORCE_OFF)).toBe(true);
   expect([...new Set(events.map(({ device }) => device))].sort()).toEqual([...shown.keys()].sort());
-  expect(notes).toEqual(['town.jsonl is cut off in the middle of a line; it was read to there']);
+  expect(notes).toEqual([
+    'town.jsonl is truncated in the middle of a line; using the readable part',
+  ]);
 });
 
-test('what only begins like a journal is refused with its place', async () => {
+test('an invalid line after a valid journal header is rejected with its line number', async () => {
   const opening = { opening: { streets: { intersections: [{ id: 'x', groups: [] }] } } };
   const text = `${JSON.stringify(opening)}\n{"t":5,"kind":"fact"}\n`;
   await expect(readWritten({ 'odd.jsonl': text })).rejects.toThrow(
-    'odd.jsonl:2 is no line of a journal',
+    'odd.jsonl:2 is not a valid journal line',
   );
 });
 
-test('a journal without its beginning is refused with the remedy', async () => {
+test('a journal without a header is rejected with a remedy', async () => {
   const line = { t: 5, node: 'n1', kind: 'lamps', intersection: 'x', lamps: { a: 'red' } };
   await expect(readWritten({ 'late.jsonl': `${JSON.stringify(line)}\n` })).rejects.toThrow(
-    'late.jsonl describes no intersection; take a journal from the start of its district',
+    'late.jsonl describes no intersections; use a journal recorded from the start of the district',
   );
 });

@@ -1,4 +1,6 @@
-/** Times of events are read in the forms that controllers, databases and spreadsheets write. */
+/**
+ * Event timestamps are parsed in the formats that controllers, databases and spreadsheets write.
+ */
 import { describe, expect, test } from 'vitest';
 import { DateOrderError, LogClock } from '../../../../integrations/event-log/formats/log-clock.ts';
 
@@ -35,25 +37,25 @@ test.each([
   '2024-05-13 25:04:05',
   '2024-05-13 15:64:05',
   '2024-05-13 15:04:05.x',
-])('“%s” is no time of an event', (text) => {
+])('“%s” is not a valid timestamp', (text) => {
   expect(new LogClock().read(text)).toBeUndefined();
 });
 
-describe('whether the day or the month stands first', () => {
+describe('the order of day and month', () => {
   const dayOf = (ms: number | undefined) => new Date(ms ?? 0).toISOString().slice(0, 10);
 
-  test('is guessed by the sign between them', () => {
+  test('is guessed from the separator', () => {
     expect(dayOf(new LogClock().read('05/06/2024 08:00'))).toBe('2024-05-06');
     expect(dayOf(new LogClock().read('05.06.2024 08:00'))).toBe('2024-06-05');
   });
 
-  test('is as the first date says that proves it', () => {
+  test('is set by the first unambiguous date', () => {
     const clock = new LogClock();
     clock.read('13/05/2024 08:00');
     expect(dayOf(clock.read('05/06/2024 08:00'))).toBe('2024-06-05');
   });
 
-  test('needs the log to be read again if the guess was wrong', () => {
+  test('raises DateOrderError if the guess turns out to be wrong', () => {
     const clock = new LogClock();
     clock.read('12/05/2024 23:59');
     expect(() => clock.read('13/05/2024 00:00')).toThrow(DateOrderError);

@@ -1,4 +1,4 @@
-/** The same log gives the same events in every format, also when it was cut off or badly exported. */
+/** Every log format yields the same events, even if the file is truncated or badly exported. */
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
@@ -13,7 +13,10 @@ const event = (s: number, code: number, parameter: number): LogEvent => {
 const EVENTS = [event(0, 1, 2), event(0.1, 82, 5), event(61.5, 81, 5), event(900, 8, 2)];
 const CSV = asCsv(EVENTS);
 
-/** The same events in Parquet, as `pyarrow` writes them; in the other file a code is missing. */
+/**
+ * Reads a Parquet fixture written by `pyarrow`: `events` contains `EVENTS`, and `missing-code`
+ * lacks one event code.
+ */
 const parquet = (name: string) => readFileSync(new URL(`${name}.parquet`, import.meta.url));
 
 test.each<[string, string | Uint8Array]>([
@@ -27,21 +30,21 @@ test.each<[string, string | Uint8Array]>([
   expect(await readWritten({ 'log.bin': content }, '12')).toEqual({ events: EVENTS, notes: [] });
 });
 
-describe('a table is read', () => {
+describe('a CSV log is parsed', () => {
   const rows = CSV.split('\n');
   const changed = (change: (line: string) => string) => rows.map(change).join('\n');
 
   test.each<[string, string | Uint8Array]>([
     ['with semicolons', CSV.replaceAll(',', ';')],
     ['with tabs', CSV.replaceAll(',', '\t')],
-    ['with all fields in quotes', CSV.replace(/[^,\n]+/g, '"$&"')],
-    ['with a byte order mark and line ends of Windows', `\ufeff${CSV.replaceAll('\n', '\r\n')}`],
+    ['with all fields quoted', CSV.replace(/[^,\n]+/g, '"$&"')],
+    ['with a byte order mark and CRLF line endings', `\ufeff${CSV.replaceAll('\n', '\r\n')}`],
     ['in UTF-16', Buffer.from(`\ufeff${CSV}`, 'utf16le')],
-    ['without a last line end', CSV.trimEnd()],
-    ['with empty lines and rows', `\n${CSV.replaceAll('\n', '\n,,,\n\n')}`],
-    ['below a title', `sep=,\nEvents of Main Street\n\n${CSV}`],
+    ['without a trailing newline', CSV.trimEnd()],
+    ['with blank lines and empty rows', `\n${CSV.replaceAll('\n', '\n,,,\n\n')}`],
+    ['with a title above the header', `sep=,\nEvents of Main Street\n\n${CSV}`],
     [
-      'as SQL Server prints it',
+      'in the output format of SQL Server',
       `${rows[0]}\n---,---,---,---\n${rows.slice(1).join('\n')}\n(4 rows affected)\n`,
     ],
     [
@@ -50,46 +53,54 @@ describe('a table is read', () => {
         .replace(/\.(\d)/g, ',$1')
         .replaceAll(';82;', ';82,0;'),
     ],
-    ['with another order of columns', changed((line) => line.split(',').reverse().join(','))],
-    ['with the names of UDOT', CSV.replace(/^.*/, 'Timestamp,SignalID,EventCode,EventParam')],
-    ['with capitals and spaces', CSV.replace(/^.*/, 'TIME STAMP,device_id, Event ID ,PARAMETER')],
-    ['with further columns', changed((line) => (line === '' ? line : `x,${line},y`))],
+    ['with reordered columns', changed((line) => line.split(',').reverse().join(','))],
+    ['with UDOT column names', CSV.replace(/^.*/, 'Timestamp,SignalID,EventCode,EventParam')],
+    [
+      'with mixed case and spaces in column names',
+      CSV.replace(/^.*/, 'TIME STAMP,device_id, Event ID ,PARAMETER'),
+    ],
+    ['with extra columns', changed((line) => (line === '' ? line : `x,${line},y`))],
   ])('%s', async (_, content) => {
     expect(await readWritten({ 'log.csv': content })).toEqual({ events: EVENTS, notes: [] });
   });
 
-  test('with dates that may mean two days, and a word about it', async () => {
+  test('with ambiguous dates, which cause a warning', async () => {
     const { events, notes } = await readWritten({
       'log.csv': CSV.replaceAll('2026-05-12', '5/12/2026'),
     });
     expect(events).toEqual(EVENTS);
     expect(notes).toEqual([
-      'log.csv: “5/12/2026” was read as 2026-05-12, with the month first; if that is wrong, write dates as 2026-05-12',
+      'log.csv: “5/12/2026” was parsed as 2026-05-12 (month first); ' +
+        'if that is wrong, write dates in the format 2026-05-12',
     ]);
   });
 
-  test('with names of cabinets in any letters', async () => {
+  test('with non-ASCII device ids', async () => {
     const { events } = await readWritten({ 'log.csv': CSV.replaceAll(',12,', ',Große Str. À,') });
     expect(new Set(events.map(({ device }) => device))).toEqual(new Set(['Große Str. À']));
   });
 
-  test('without gaps that a database marks with -1', async () => {
+  test('without the rows in which a database marks a gap with -1', async () => {
     const { events } = await readWritten({ 'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n` });
     expect(events).toEqual(EVENTS);
   });
 });
 
-describe('what is cut off in the middle of an event is read to there, with a word:', () => {
+describe('a log that is truncated inside an event is read up to that event, with a warning:', () => {
   const dat = asEconolite(BEGIN, EVENTS);
   const three = EVENTS.slice(0, 3);
 
   test.each<[string, string | Uint8Array, string]>([
-    ['CSV', CSV.slice(0, -4), 'log is cut off in line 5; it was read to there'],
-    ['.dat', dat.subarray(0, -2), 'log is cut off in the middle of an event; it was read to there'],
+    ['CSV', CSV.slice(0, -4), 'log is truncated at line 5; using the readable part'],
+    [
+      '.dat',
+      dat.subarray(0, -2),
+      'log is truncated in the middle of an event; using the readable part',
+    ],
     [
       'XML',
       asMaxtimeXml(EVENTS).replace(/ Parameter="2"\/>\n<\/Event[\s\S]*/, ' Par'),
-      'log is cut off in the middle of an event; it was read to there',
+      'log is truncated in the middle of an event; using the readable part',
     ],
   ])('%s', async (_, content, note) => {
     expect(await readWritten({ log: content }, '12')).toEqual({ events: three, notes: [note] });
@@ -99,70 +110,78 @@ describe('what is cut off in the middle of an event is read to there, with a wor
     const many = Array.from({ length: 5_000 }, (_, k) => event(k / 10, 82, (k * 7919) % 61));
     const whole = asEconoliteZ(BEGIN, many);
     const { events, notes } = await readWritten({ log: whole.subarray(0, whole.length / 2) }, '12');
-    expect(notes[0]).toBe('log is cut off; it was read to there');
+    expect(notes[0]).toBe('log is truncated; using the readable part');
     expect(events.length).toBeGreaterThan(1_000);
     expect(events).toEqual(many.slice(0, events.length));
   });
 });
 
-test('an Econolite log may be longer than its counter of tenths', async () => {
+test('an Econolite log is read correctly after its 16-bit time offset wraps around', async () => {
   const long = Array.from({ length: 180 }, (_, k) => event(60 * k, 82, 1));
   const { events } = await readWritten({ 'log.dat': asEconolite(BEGIN, long) }, '12');
   expect(events).toEqual(long);
 });
 
-describe('a file that cannot be read is named with the place, the cause and the remedy:', () => {
+describe('an unreadable file is rejected with the location, the cause and a remedy:', () => {
   test.each<[string, string | Uint8Array, RegExp]>([
-    ['empty lines', '\n\n', /^log is empty$/],
+    ['only blank lines', '\n\n', /^log is empty$/],
     [
       'no header',
       CSV.split('\n').slice(1).join('\n'),
-      /^log:1 names no column TimeStamp, EventId, Parameter, but “2026-.*”; begin the file with a line such as TimeStamp,DeviceId,EventId,Parameter$/,
+      /^log:1 has no column TimeStamp, EventId, Parameter \(found “2026-.*”\); start the file with a header such as TimeStamp,DeviceId,EventId,Parameter$/,
     ],
     [
-      'a column too few',
+      'a missing column',
       'time;event\n1;2\n',
-      /^log:1 names no column Parameter, but “time;event”; begin/,
+      /^log:1 has no column Parameter \(found “time;event”\); start/,
     ],
     [
-      'no number',
+      'a non-numeric event code',
       CSV.replace(',82,', ',on,'),
       /^log:3: EventId must be a whole number, but is “on”; correct or delete the row$/,
     ],
     [
-      'no time',
+      'an invalid timestamp',
       CSV.replace('2026-05-12 08:00:00.1', 'noon'),
-      /^log:3: the TimeStamp “noon” cannot be read; write it as 2024-05-13 15:00:00.1$/,
+      /^log:3: cannot parse the TimeStamp “noon”; use the format 2024-05-13 15:00:00.1$/,
     ],
     [
-      'times without a date',
+      'timestamps without a date',
       CSV.replaceAll('2026-05-12 08:', ''),
-      /^log:2: the TimeStamp “00:00.0” cannot be read; it has no date; export the log again/,
+      /^log:2: cannot parse the TimeStamp “00:00.0”; it has no date; export the log again/,
     ],
     [
-      'decimal commas between commas',
+      'decimal commas in a comma-separated file',
       CSV.replaceAll('.', ','),
       /^log:2 has 5 values for 4 columns; put values that contain “,” in quotes$/,
     ],
     ['a workbook', 'PK\u0003\u0004', /^log is a workbook or a zip archive; save the sheet as CSV/],
-    ['other XML', '<html></html>', /^log is XML without an element “Event”; save /],
-    ['broken XML', '<a><Event</a>', /^log:1 is not valid XML: .*; save it from the controller/],
-    ['other bytes', new Uint8Array([1, 2, 3, 4]), /^log has an unknown format; export it as CSV, /],
+    ['XML without events', '<html></html>', /^log is XML but has no “Event” element; download /],
     [
-      'Parquet without a code',
+      'malformed XML',
+      '<a><Event</a>',
+      /^log:1 is not valid XML: .*; download it from the controller/,
+    ],
+    [
+      'an unknown binary format',
+      new Uint8Array([1, 2, 3, 4]),
+      /^log has an unknown format; export it as CSV, /,
+    ],
+    [
+      'a Parquet row without an event code',
       parquet('missing-code'),
       /^log, row 2: EventId must be a whole number, but is “”; correct or delete the row$/,
     ],
-    ['half a Parquet file', 'PAR1\u0015\u0004', /^log is a Parquet file, but damaged or cut off/],
+    ['a truncated Parquet file', 'PAR1\u0015\u0004', /^log is a corrupt or truncated Parquet file/],
     [
-      'damaged compression',
+      'corrupt compressed data',
       new Uint8Array([0x78, 0x9c, 1, 2, 3, 4, 5, 6]),
-      /damaged; copy it again$/,
+      /corrupt compressed data; copy the file again$/,
     ],
     [
-      'another code page',
+      'Latin-1 text',
       Buffer.from(CSV.replace('12', 'Stra\xdfe'), 'latin1'),
-      /^log: it is not saved as UTF-8, .* Save it as UTF-8$/,
+      /^log: the file is not encoded in UTF-8: .* Save it as UTF-8$/,
     ],
   ])('%s', async (_, content, message) => {
     await expect(readWritten({ log: content })).rejects.toThrow(message);

@@ -13,7 +13,7 @@ const log = join(ROOT, 'examples/event-log/main-street.csv');
 test.each<[MeasureOptions, string]>([
   [{ binMinutes: 7 }, 'binMinutes must be one of 5, 10, 15, 20, 30, 60, but is 7'],
   [JSON.parse('{"measures":["speed"]}'), 'each measure must be one of has_data, actuations,'],
-  [{ detectorFile: 'missing.csv' }, 'there is no file missing.csv'],
+  [{ detectorFile: 'missing.csv' }, 'missing.csv does not exist'],
 ])('the options %o are rejected: %s', async (options, message) => {
   const result = computeMeasures([log], options);
   await expect(result).rejects.toThrow(OperatorError);

@@ -1,4 +1,4 @@
-/** Several cabinets and measures are counted in one pass, and intervals with gaps are left out. */
+/** Several controllers and measures are aggregated in one pass, and bins with gaps are omitted. */
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { actuations } from '../../../../integrations/event-log/measures/actuations.ts';
@@ -28,19 +28,19 @@ const counted = (events: readonly LogEvent[], measures: readonly Measure[]) => {
   return { rows, gaps };
 };
 
-/** Three events every five minutes, but for some. */
+/** Generates three events every five minutes, except at the minutes listed in `without`. */
 const busy = (device: string, ...without: readonly number[]): LogEvent[] =>
   Array.from({ length: 6 }, (_, k) => k * 5)
     .filter((minute) => !without.includes(minute))
     .flatMap((minute) => eventsIn(`8:${`${minute}`.padStart(2, '0')}:01 82 1, 81 1, 82 2`, device));
 
-test('rows of intervals with gaps are left out, and their number is told', () => {
+test('rows of bins with gaps are omitted, and the number of such bins is reported', () => {
   const greens = eventsIn('8:14:00 1 2\n8:22:00 7 2', '9');
   const { rows, gaps } = counted(
     [...busy('10'), ...busy('9', 20), ...greens],
     [timeline, actuations],
   );
-  // Cabinets are in order of their numbers.
+  // Devices are sorted numerically by id.
   expect(rows).toEqual([
     'timeline 9 08:14',
     'actuations 9 08:00 3',
@@ -53,7 +53,7 @@ test('rows of intervals with gaps are left out, and their number is told', () =>
   expect(gaps).toEqual(['9: 1 incomplete, 1 complete']);
 });
 
-test('every five minutes need three events that are not of a single maker', () => {
+test('a bin is complete if every five minutes contain three events with non-vendor codes', () => {
   expect(counted(busy('1'), [hasData]).rows).toEqual(['has_data 1 08:00', 'has_data 1 08:15']);
   const own = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
   expect(counted([...busy('1', 5), ...own], [hasData]).rows).toEqual(['has_data 1 08:15']);

@@ -1,4 +1,7 @@
-/** A detector is judged by its own past: the same time of other days, and the week before. */
+/**
+ * A detector's counts are compared with its own history: the same time on other days, and the
+ * previous week.
+ */
 import { expect, test } from 'vitest';
 import { detectorHealth } from '../../../../integrations/event-log/measures/detector-health.ts';
 import type { Row } from '../../../../integrations/event-log/measures/measure.ts';
@@ -7,7 +10,10 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const FROM = Date.UTC(2026, 4, 1);
 
-/** Counts for each hour of five weeks: 12 by day and 4 by night, but for one hour. */
+/**
+ * Computes the measure for five weeks of hourly counts: 12 by day and 4 by night, except in the
+ * `unusual` hour.
+ */
 const rowsWith = (unusual: { readonly at: number; readonly total: number }): Row[] => {
   const rows: Row[] = [];
   const hours = Array.from({ length: 35 * 24 }, (_, k) => FROM + k * HOUR_MS);
@@ -26,12 +32,12 @@ const rowsWith = (unusual: { readonly at: number; readonly total: number }): Row
 };
 
 test.each([
-  ['too little', 0],
-  ['too much', 60],
+  ['a count that is too low', 0],
+  ['a count that is too high', 60],
 ])('%s for the time of day is an anomaly', (_, total) => {
   const at = FROM + 16 * DAY_MS + 10 * HOUR_MS;
   const rows = rowsWith({ at, total });
-  // The first week is only compared with.
+  // The first week is only the baseline, so it produces no rows.
   expect(rows).toHaveLength(28 * 24);
   expect(rows.filter(({ anomaly }) => anomaly)).toEqual([
     {

@@ -1,4 +1,7 @@
-/** Counts a log that a test writes down: a line for each event, with its time, code and parameter. */
+/**
+ * Computes measures from a log that is written inline in a test: one line per event, with its time,
+ * code and parameter.
+ */
 import type { Detector, Purpose } from '../../../../integrations/event-log/detectors.ts';
 import { parseClock } from '../../../../integrations/event-log/formats/clock-text.ts';
 import { compareEvents, type LogEvent } from '../../../../integrations/event-log/log-event.ts';
@@ -9,10 +12,10 @@ const DAY = '2026-05-12';
 const DEVICE = 'Main St';
 const BIN_MS = 15 * 60_000;
 
-/** The moment of a time of day. */
+/** Converts a time of day to a timestamp on `DAY`. */
 export const at = (time: string): Date => new Date(parseClock(`${DAY} ${time}`) ?? Number.NaN);
 
-/** Events of one moment may share a line: `8:00:04 7 2, 8 2`. */
+/** Parses an inline log. Simultaneous events can share a line: `8:00:04 7 2, 8 2`. */
 export const eventsIn = (log: string, device = DEVICE): LogEvent[] =>
   log
     .trim()
@@ -26,7 +29,7 @@ export const eventsIn = (log: string, device = DEVICE): LogEvent[] =>
     })
     .sort(compareEvents);
 
-/** Detectors by channel. */
+/** Maps each detector channel to its function and phase. */
 type Detectors = Readonly<Record<number, readonly [Purpose, phase: number]>>;
 
 export const detectorsIn = (detectors: Detectors): Detector[] =>
@@ -35,8 +38,8 @@ export const detectorsIn = (detectors: Detectors): Detector[] =>
   });
 
 /**
- * The rows of a measure, as if the log had no gap in an interval with events. The columns that are the
- * same in all are left out.
+ * Computes the rows of a measure, treating every bin that contains an event as complete. Omits the
+ * constant `DeviceId` column.
  */
 export const rowsOf = (measure: Measure, log: string, detectors: Detectors = {}): Row[] => {
   const events = eventsIn(log);

@@ -1,4 +1,4 @@
-/** Each measure of a log that is short enough to be worked out by hand. */
+/** Tests each measure on a log that is short enough to verify by hand. */
 import { describe, expect, test } from 'vitest';
 import { actuations } from '../../../../integrations/event-log/measures/actuations.ts';
 import { arrivalOnGreen } from '../../../../integrations/event-log/measures/arrival-on-green.ts';
@@ -15,7 +15,7 @@ import { at, rowsOf } from './hand-written-log.ts';
 const TimeStamp = at('8:00');
 const next = at('8:15');
 
-test('actuations counts how often a detector was switched on', () => {
+test('actuations counts detector-on events', () => {
   const log = '8:00:01 82 5\n8:00:02 81 5\n8:14:59.9 82 5\n8:15:00 82 5, 82 6';
   expect(rowsOf(actuations, log)).toEqual([
     { TimeStamp, Detector: 5, Total: 2 },
@@ -24,7 +24,7 @@ test('actuations counts how often a detector was switched on', () => {
   ]);
 });
 
-test('terminations counts the reasons why greens ended', () => {
+test('terminations counts phase terminations by cause', () => {
   const log = '8:00:10 4 2\n8:01:10 4 2\n8:02:10 6 2\n8:03:00 5 4, 7 4';
   expect(rowsOf(terminations, log)).toEqual([
     { TimeStamp, Phase: 2, PerformanceMeasure: 'GapOut', Total: 2 },
@@ -33,13 +33,13 @@ test('terminations counts the reasons why greens ended', () => {
   ]);
 });
 
-test('splits has the mean of the splits that the controller logged', () => {
+test('splits is the mean of the splits that the controller logged', () => {
   expect(rowsOf(splits, '8:01:00 302 40\n8:02:00 302 45, 318 9')).toEqual([
     { TimeStamp, EventId: 302, Services: 2, Average_Split: 42.5 },
   ]);
 });
 
-test('coordination has each change with its time', () => {
+test('coordination lists each change with its timestamp', () => {
   expect(rowsOf(coordination, '8:00:03 131 4, 133 7\n8:16:00 132 90')).toEqual([
     { TimeStamp, Raw_TimeStamp: at('8:00:03'), EventId: 131, Parameter: 4 },
     { TimeStamp: next, Raw_TimeStamp: at('8:16'), EventId: 132, Parameter: 90 },
@@ -49,7 +49,7 @@ test('coordination has each change with its time', () => {
 describe('arrival_on_green', () => {
   const detectors = { 1: ['Advance', 2], 2: ['Advance', 2], 9: ['Presence', 2] } as const;
 
-  test('is the share of actuations while the phase was green', () => {
+  test('is the proportion of actuations that occur while the phase is green', () => {
     const log = `
       8:00:01 82 1
       8:00:05 1 2
@@ -58,13 +58,14 @@ describe('arrival_on_green', () => {
       8:00:20 8 2
       8:00:21 82 1
       8:00:24 10 2`;
-    // Before the first green nothing is known, and at its first moment it is green already.
+    // The actuation before the first green counts as not on green, and the one at the exact start
+    // of green as on green.
     expect(rowsOf(arrivalOnGreen, log, detectors)).toEqual([
       { TimeStamp, Phase: 2, Total_Actuations: 4, Percent_AOG: 0.5 },
     ]);
   });
 
-  test('has no row for an interval in which nobody came on green', () => {
+  test('has no row for a bin without arrivals on green', () => {
     expect(rowsOf(arrivalOnGreen, '8:00:00 10 2\n8:00:01 82 1', detectors)).toEqual([]);
   });
 });
@@ -73,8 +74,8 @@ describe('yellow_red', () => {
   const detectors = { 3: ['Yellow_Red', 2] } as const;
   const cycle = '8:00:00 1 2\n8:00:30 8 2\n8:00:34 10 2\n';
 
-  test('counts by half seconds before and after the beginning of red', () => {
-    // Detected 1.5 s late: they passed at 25.9, 26, 32.2, 32.3 and 34.3 s.
+  test('counts vehicles in half-second steps relative to the start of red', () => {
+    // With the detector latency of 1.5 s, the vehicles passed at 25.9, 26, 32.2, 32.3 and 34.3 s.
     const passes = ['27.4', '27.5', '33.7', '33.8', '35.8'].map((s) => `8:00:${s} 82 3`);
     expect(rowsOf(yellowRed, cycle + passes.join('\n'), detectors)).toEqual([
       { TimeStamp, Phase: 2, Signal_State: 1, Red_Offset: -8, Count: 2 },
@@ -84,7 +85,7 @@ describe('yellow_red', () => {
     ]);
   });
 
-  test('leaves out cycles without their yellow', () => {
+  test('skips cycles without a yellow event', () => {
     const log = `${cycle.replace('8:00:30 8 2\n', '')}8:00:36 82 3`;
     expect(rowsOf(yellowRed, log, detectors)).toEqual([]);
   });
@@ -94,7 +95,7 @@ describe('split_failures', () => {
   const detectors = { 1: ['Presence', 4], 2: ['Presence', 4] } as const;
   const row = { TimeStamp, Phase: 4, Green_Time: 10, Split_Failure: 0 };
 
-  test('counts cycles in which both green and the first seconds of red were occupied', () => {
+  test('counts cycles with high occupancy during both green and the first seconds of red', () => {
     const log = `
       8:00:00 82 1
       8:00:10 1 4
@@ -104,7 +105,7 @@ describe('split_failures', () => {
       8:00:23.5 82 2
       8:00:27.5 81 2
       8:01:00 1 4`;
-    // 8 of 10 s on green, 4 of 5 s on red.
+    // The detectors are occupied for 8 of 10 s of green, and 4 of the first 5 s of red.
     expect(rowsOf(splitFailures, log, detectors)).toEqual([
       { ...row, Green_Occupancy: 0.8, Red_Occupancy: 0.8, Split_Failure: 1 },
     ]);
@@ -112,7 +113,7 @@ describe('split_failures', () => {
     expect(rowsOf(splitFailures, shorter, detectors)).toMatchObject([{ Split_Failure: 0 }]);
   });
 
-  test('assumes a missing event half way between its neighbours', () => {
+  test('imputes a missing detector event halfway between the adjacent events', () => {
     const log = `
       8:00:05 81 1
       8:00:10 1 4
@@ -121,18 +122,18 @@ describe('split_failures', () => {
       8:00:20 8 4
       8:00:23 10 4
       8:00:40 81 1`;
-    // On from 12 to 14 s, and from 16 s on.
+    // The detector is occupied from 12 to 14 s, and again from 16 s.
     expect(rowsOf(splitFailures, log, detectors)).toEqual([
       { ...row, Green_Occupancy: 0.6, Red_Occupancy: 1 },
     ]);
   });
 
-  test('has no rows if the log never says when a vehicle left', () => {
+  test('has no rows if the log contains no detector-off events', () => {
     const log = '8:00:00 82 1\n8:00:10 1 4\n8:00:15 82 1\n8:00:20 8 4\n8:00:23 10 4\n8:00:30 82 1';
     expect(rowsOf(splitFailures, log, detectors)).toEqual([]);
   });
 
-  test('leaves out cycles without a yellow, and those before the first vehicle', () => {
+  test('skips cycles without a yellow event, and cycles before the first actuation', () => {
     const early = '8:00:00 1 4\n8:00:10 8 4\n8:00:13 10 4\n8:00:20 82 1\n8:00:21 81 1\n';
     const withoutYellow = '8:01:00 1 4\n8:01:13 10 4\n8:02:00 1 4';
     expect(rowsOf(splitFailures, early + withoutYellow, detectors)).toEqual([]);
@@ -148,15 +149,15 @@ describe('phase_wait', () => {
       8:00:30 1 4
       8:01:00 43 4
       8:02:40 1 4`;
-    // 20 s, and 100 s in a cycle of 60 s.
+    // The waits are 20 s and 100 s, and the cycle length is 60 s.
     const row = { TimeStamp, Phase: 4, AvgPhaseWait: 60 };
     expect(rowsOf(phaseWait, log)).toEqual([{ ...row, TotalSkips: 1 }]);
-    // A signal that runs free is taken to have a cycle of 140 s.
+    // In free operation, the measure assumes a cycle length of 140 s.
     const free = log.replace('132 60', '132 0');
     expect(rowsOf(phaseWait, free)).toEqual([{ ...row, TotalSkips: 0 }]);
   });
 
-  test('leaves out waits that began in a preemption or within two minutes after it', () => {
+  test('excludes waits that began during a preemption or within two minutes after it', () => {
     const log = `
       8:00:00 43 1
       8:00:01 102 1
@@ -169,12 +170,12 @@ describe('phase_wait', () => {
       8:03:10 1 3, 1 4`;
     const phases = rowsOf(phaseWait, log).map(({ Phase }) => Phase);
     expect(phases).toEqual([1, 4]);
-    // Without its end the preemption proves nothing.
+    // A preemption without an end event excludes no waits.
     expect(rowsOf(phaseWait, log.replace('104 1', '105 1'))).toHaveLength(4);
   });
 });
 
-test('ped_delay is the mean time from the first push to the walk', () => {
+test('ped_delay is the mean time from the first button press to the walk signal', () => {
   const log = `
     8:00:00 90 4
     8:00:10 90 4
@@ -183,11 +184,11 @@ test('ped_delay is the mean time from the first push to the walk', () => {
     8:00:37 22 4
     8:00:40 90 4
     8:01:30 21 4`;
-  // 30 and 50 s. Who pushed during the walk did not wait.
+  // The delays are 30 and 50 s. A button press during the walk signal is not counted.
   expect(rowsOf(pedDelay, log)).toEqual([{ TimeStamp, Phase: 4, AvgPedDelay: 40, Samples: 2 }]);
 });
 
-test('full_ped counts walks, pushes and different people, and estimates how many crossed', () => {
+test('full_ped counts walk services, actuations and unique actuations, and estimates the volume', () => {
   const log = `
     8:00:00 90 4
     8:00:15 90 4
@@ -195,8 +196,9 @@ test('full_ped counts walks, pushes and different people, and estimates how many
     8:14:00 90 4
     8:20:00 67 4, 90 4
     8:30:00 1 2`;
-  // The first push of a log is not counted as a person, nor one within 15 s after another. In the
-  // hour there are 3 people, then 1, then none; 1.1063 an hour cross without pushing.
+  // The first actuation in a log is not unique, and neither is one within 15 s of the previous one.
+  // The hourly totals of unique actuations are 3, 1 and 0. The estimate adds 1.1063 pedestrians per
+  // hour who cross without pressing the button.
   const [quarter, hour] = [1.1063 / 4, 0.7167 * 3 + 0.0599 * 9];
   const rows = rowsOf(fullPed, log);
   const counts = { Phase: 4, PedServices: 1 };

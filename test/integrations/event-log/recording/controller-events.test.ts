@@ -1,4 +1,7 @@
-/** What a node knows, as events of the log: reasons, calls, plans, detectors and alarms. */
+/**
+ * A node's local events are converted to log events for terminations, calls, plans, detectors and
+ * alarms.
+ */
 import { expect, test } from 'vitest';
 import { controllerEvents } from '../../../../integrations/event-log/recording/controller-events.ts';
 import type { Fact } from '../../../../protocol/cluster/event.ts';
@@ -27,11 +30,14 @@ const x1: Intersection = {
 
 type Step = readonly [atS: number, fact: Fact];
 
-/** The events of a node, as `time code:parameter`. Times are in seconds. */
+/**
+ * Returns the log events that a node produces for the steps, as `time code:parameter` with times in
+ * seconds.
+ */
 const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1' } = {}): string[] => {
   const numbers = numbersOf({ intersections: [intersection], plans: [{ ...plan, id: 'day' }] });
   const own = numbers.intersections.get(intersection.id);
-  if (!own) throw new Error('an intersection has numbers');
+  if (!own) throw new Error('the intersection is not numbered');
   const recorded = { intersection, numbers: own, planNumber: planNumberIn(numbers) };
   const { see, passed } = controllerEvents(node, recorded);
   return steps
@@ -73,7 +79,7 @@ const committed = (command: Extract<Fact, { type: 'replica.committed' }>['comman
   command,
 });
 
-test('the reason why a green ended has the time of its end', () => {
+test('a termination reason has the timestamp at which the green ended', () => {
   const steps: Step[] = [
     [0, changed({ mode: 'actuated' })],
     [1, green('NS')],
@@ -89,7 +95,7 @@ test('the reason why a green ended has the time of its end', () => {
   expect(eventsOf(steps)).toEqual(['0 131:254', '20 4:1', '54 5:2', '70 6:1']);
 });
 
-test('a plan is told with its cycle, offset and splits when it is followed, and once', () => {
+test('a plan is logged once, with its cycle, offset and splits, when it takes effect', () => {
   const steps: Step[] = [
     [0, committed({ kind: 'plan.adopt', plan })],
     [5, changed({ mode: 'coordinated', plan: plan.id })],
@@ -108,7 +114,7 @@ test('a plan is told with its cycle, offset and splits when it is followed, and 
   ]);
 });
 
-test('a preemption has its call, its service and its end', () => {
+test('a preemption logs its call, entry, dwell and exit', () => {
   const call = { id: 'fire', intersection: 'x1', group: 'EW', forS: 60 };
   const steps: Step[] = [
     [0, green('NS')],
@@ -129,7 +135,7 @@ test('a preemption has its call, its service and its end', () => {
   ]);
 });
 
-test('a call that a node learns of together with its end was none', () => {
+test('a call that is committed together with its cancellation is not logged', () => {
   const call = { id: 'fire', intersection: 'x1', group: 'EW', forS: 60 };
   const steps: Step[] = [
     [10, committed({ kind: 'preempt.call', ...call })],
@@ -140,7 +146,7 @@ test('a call that a node learns of together with its end was none', () => {
   expect(eventsOf(steps)).toEqual(['20 112:2', '25 115:2']);
 });
 
-test('vehicles call while they wait, and people when they push the button', () => {
+test('waiting vehicles log phase calls, and button presses log pedestrian calls', () => {
   const waiting = (...groups: string[]): Fact => ({
     type: 'arrivals.expected',
     sensing: 'loops',
@@ -165,7 +171,7 @@ test('vehicles call while they wait, and people when they push the button', () =
   expect(eventsOf(steps)).toEqual(['1 43:2', '3 90:3', '3 45:3', '9 44:2']);
 });
 
-test('only edges that a sensor reports are events of its detector', () => {
+test('detector events are logged only for the edges that a sensor reports', () => {
   const loop = (place: 'stopLine' | 'advance') => ({
     kind: 'loop' as const,
     loop: `${place} 1`,
@@ -192,7 +198,7 @@ test('only edges that a sensor reports are events of its detector', () => {
   expect(eventsOf(steps)).toEqual(['10.3 82:2', '10.7 81:2', '50 87:1', '60 83:1']);
 });
 
-test('a node at a shared intersection tells of its own groups alone', () => {
+test('a node at a shared intersection logs only its own signal groups', () => {
   const intersection = sharedCrossing();
   const groups = Object.keys(intersection.nodes ?? {});
   const lamps = (lamp: 'green' | 'red'): Fact => ({
@@ -214,7 +220,7 @@ test('a node at a shared intersection tells of its own groups alone', () => {
   expect(told.flat().length).toBe(vehicles.length);
 });
 
-test('a lost lamp driver and a lost leader are alarms until they are back', () => {
+test('a lost lamp driver and a lost leader are logged as alarms until they recover', () => {
   const steps: Step[] = [
     [0, { type: 'lamps.ready' }],
     [5, { type: 'lamps.lost', reason: 'gone' }],

@@ -1,6 +1,6 @@
 /**
- * A district in virtual time writes the logs of its intersections. They agree with its lamps, and the
- * measures of them with what is counted otherwise.
+ * Runs a district in virtual time, and checks that its event logs match the lamp states and that
+ * the measures match independent counts.
  */
 import { beforeAll, expect, test } from 'vitest';
 import type { Detector } from '../../../../integrations/event-log/detectors.ts';
@@ -26,14 +26,14 @@ const SEED = 7;
 const TRAFFIC_FROM_S = 20;
 const END_S = 600;
 
-/** A change of a signal group, as the lamps showed it. */
+/** The start or end of a signal group's green, as shown by the lamps. */
 interface Change {
   readonly atMs: number;
   readonly group: string;
   readonly isGreen: boolean;
 }
 
-/** A vehicle that drove over an upstream loop, as the model moved it. */
+/** A vehicle that passed an advance loop in the traffic model. */
 interface Arrival {
   readonly group: string;
   readonly isOnGreen: boolean;
@@ -46,7 +46,7 @@ let district: District;
 let events: LogEvent[];
 const changes: Change[] = [];
 const arrivals: Arrival[] = [];
-/** The group that each lane serves, where it is one. */
+/** The signal group of each lane that has exactly one group. */
 const served = new Map<string, string>();
 
 const run = async () => {
@@ -98,7 +98,7 @@ const run = async () => {
   events = logged.sort(compareEvents);
 };
 
-/** Counts by the places of vehicles, and not by what loops report. */
+/** Records arrivals from the vehicle positions in the model, independently of the loop readings. */
 const countArrivals = (model: QueueModel, lamps: Lamps) => {
   for (const lane of model.roads.approaching.get(INTERSECTION) ?? []) {
     const { lengthM, speedMps } = lane.road;
@@ -132,7 +132,7 @@ const rowsOf = (measure: Measure, detectors: readonly Detector[] = []): Row[] =>
   return rows;
 };
 
-test('the log has each green of the lamps, to a tenth of a second', () => {
+test('the log contains every green that the lamps showed, to a tenth of a second', () => {
   const vehicles = changes.filter(({ group }) => !isWalk(group));
   const told = events.filter(
     ({ device, code }) => device === DEVICE && (code === GREEN || code === GREEN_END),
@@ -152,7 +152,7 @@ test('the log has each green of the lamps, to a tenth of a second', () => {
   });
 });
 
-test('the longest red of the timeline is that of the lamps', () => {
+test('the longest red in the timeline matches the lamp states', () => {
   const longest = (ends: readonly { group: number; fromMs: number; toMs: number }[]) => {
     const last = new Map<number, number>();
     let most = 0;
@@ -180,17 +180,17 @@ test('the longest red of the timeline is that of the lamps', () => {
   expect(Math.abs(longest(greens) - longest(lit))).toBeLessThanOrEqual(TICK_MS);
 });
 
-test('every green has one reason for its end, and sensors give more than one kind', () => {
+test('every green has one termination reason, and the reasons include gap-outs', () => {
   const rows = rowsOf(terminations);
   const reasons = rows.reduce((sum, { Total }) => sum + Number(Total), 0);
   const ends = changes.filter((one) => !one.isGreen && !isWalk(one.group)).length;
-  // The last greens may have ended without a next one that tells why.
+  // A termination is logged when the next green starts, so the last greens may have none.
   expect(ends - reasons).toBeGreaterThanOrEqual(0);
   expect(ends - reasons).toBeLessThan(8);
   expect(new Set(rows.map((row) => row['PerformanceMeasure']))).toContain('GapOut');
 });
 
-test('arrivals on green are those of the vehicles that drove there', () => {
+test('arrivals on green match the vehicles in the traffic model', () => {
   const groups = [...new Set(arrivals.map(({ group }) => group))];
   expect(groups.length).toBeGreaterThan(2);
   const rows = rowsOf(arrivalOnGreen, detectorsOf());
@@ -200,7 +200,7 @@ test('arrivals on green are those of the vehicles that drove there', () => {
     const onGreen = own.filter(({ isOnGreen }) => isOnGreen).length;
     if (onGreen === 0) continue;
     expect(row?.['Total_Actuations'], group).toBe(own.length);
-    // The model is looked at once a second, and the log has tenths.
+    // The model is sampled once per second, but the log has a resolution of 0.1 s.
     const share = Number(row?.['Percent_AOG']) * own.length;
     expect(Math.abs(share - onGreen), group).toBeLessThanOrEqual(2 + own.length * 0.05);
   }

@@ -1,4 +1,4 @@
-/** What lamps show, as events of the log. */
+/** Lamp state changes are converted to log events. */
 import { expect, test } from 'vitest';
 import { lampEvents } from '../../../../integrations/event-log/recording/lamp-events.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
@@ -20,7 +20,10 @@ const numbers = {
   ]),
 };
 
-/** The events of changes of lamps, as `time code:parameter`. Times are in seconds. */
+/**
+ * Returns the log events for a sequence of lamp states, as `time code:parameter` with times in
+ * seconds.
+ */
 const eventsOf = (changes: readonly (readonly [number, Lamps])[], endS: number): string[] => {
   const log = lampEvents({ groups }, numbers);
   const events = changes.flatMap(([atS, lamps]) => log.shown(atS * 1000, lamps));
@@ -29,7 +32,7 @@ const eventsOf = (changes: readonly (readonly [number, Lamps])[], endS: number):
   );
 };
 
-test('a phase has its green, its yellow, and a red clearance of known length', () => {
+test('a vehicle phase logs green, yellow and a red clearance of the configured length', () => {
   const shown: [number, Lamps][] = [
     [0, { NS: 'red', walk: 'red' }],
     [10, { NS: 'green', walk: 'red' }],
@@ -42,7 +45,7 @@ test('a phase has its green, its yellow, and a red clearance of known length', (
   expect(eventsOf(shown, 30)).toEqual([...all, '25 11:2', '25 12:2']);
 });
 
-test('people get a walk, its clearance and a steady don’t walk', () => {
+test('a pedestrian phase logs walk, pedestrian clearance and steady don’t walk', () => {
   const shown: [number, Lamps][] = [
     [0, { NS: 'red', walk: 'red' }],
     [10, { NS: 'red', walk: 'green' }],
@@ -52,7 +55,7 @@ test('people get a walk, its clearance and a steady don’t walk', () => {
   expect(eventsOf(shown, 60)).toEqual(['0 173:2', '10 21:4', '17 22:4', '22 23:4']);
 });
 
-test('flashing is told once, and ends no green twice', () => {
+test('flashing is logged once, and terminates a green only once', () => {
   const shown: [number, Lamps][] = [
     [0, { NS: 'red', walk: 'red' }],
     [1, { NS: 'green', walk: 'red' }],
@@ -63,6 +66,6 @@ test('flashing is told once, and ends no green twice', () => {
   expect(eventsOf(shown, 60)).toEqual(['0 173:2', '1 0:2', '1 1:2', '2 173:1', '2 7:2', '4 173:2']);
 });
 
-test('a log that begins in the middle of a green invents no beginning', () => {
+test('a log that starts during a green has no start event for that green', () => {
   expect(eventsOf([[5, { NS: 'green', walk: 'green' }]], 60)).toEqual(['5 173:2']);
 });

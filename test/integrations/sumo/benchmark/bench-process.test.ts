@@ -1,5 +1,6 @@
 /**
- * Runs `greenwave bench-traffic` with real SUMO on a folder of scenarios, under several controls.
+ * Runs `greenwave bench-traffic` with real SUMO on a directory of scenarios, in several control
+ * modes.
  */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,7 +12,7 @@ import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-
 import { makeSquare } from '../square-network.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('the comparison of controls over a folder of scenarios');
+tellSumoLeftOut('the comparison of control modes on a directory of scenarios');
 
 const bench = async (folder: string, ...args: string[]) => {
   const process = new Process(['bench-traffic', folder, ...args], folder);
@@ -22,7 +23,7 @@ const bench = async (folder: string, ...args: string[]) => {
 describe.skipIf(!isHere)('greenwave bench-traffic', () => {
   const square = isHere ? dirname(makeSquare()) : '';
 
-  test('runs every scenario of a folder, symbolic links included, and prints each run and the means', async () => {
+  test('runs every scenario in a directory, following symbolic links, and prints each run and the means', async () => {
     const folder = temporaryFolder();
     symlinkSync(square, join(folder, 'square'));
     const controls = ['--controls', 'sumo-fixed,adaptive', '--seeds', '1..2'];
@@ -47,14 +48,18 @@ describe.skipIf(!isHere)('greenwave bench-traffic', () => {
     expect(code).toBe(0);
   });
 
-  test('reports a folder without scenarios', async () => {
+  test('rejects a directory without scenarios, and an unknown control mode', async () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'empty'));
     const { code, stderr } = await bench(folder);
-    expect(stderr).toContain('there is no .sumocfg in it, nor in a folder of it');
+    expect(stderr).toContain(
+      'no .sumocfg file found in this directory or its direct subdirectories',
+    );
     expect(code).toBe(2);
     const away = await bench(folder, '--controls', 'greedy');
-    expect(away.stderr).toContain('It must be some of sumo-fixed, sumo-actuated');
+    expect(away.stderr).toContain(
+      'It must be a comma-separated list of: sumo-fixed, sumo-actuated',
+    );
     expect(away.code).toBe(2);
   });
 });

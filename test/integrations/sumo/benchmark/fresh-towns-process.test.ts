@@ -1,4 +1,7 @@
-/** The towns that `bench-traffic --held-out` makes: the same from the same seed, and congested. */
+/**
+ * The scenarios that `bench-traffic --held-out` generates are reproducible from their seed, and
+ * congested.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('towns that nobody has tried before');
+tellSumoLeftOut('the generation of random scenarios');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-towns-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -22,7 +25,7 @@ const contents = (file: string) =>
   );
 
 test.skipIf(!isHere)(
-  'a town is the same from the same seed, another from another, and its programs cannot cope',
+  'a generated scenario is determined by its seed, and is congested under its fixed-time programs',
   { tags: 'long', timeout: 600_000 },
   async () => {
     const [one, same, other] = [

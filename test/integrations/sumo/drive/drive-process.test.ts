@@ -1,7 +1,7 @@
 /**
- * Runs `greenwave drive` with real SUMO: on a generated network, with a node killed on the way, and
- * on a shared scenario where one is available. The lamps that were shown decide whether a run was
- * safe.
+ * Runs `greenwave drive` with real SUMO on a generated network, with and without injected faults,
+ * and on a shared scenario if one is available. Safety is checked on the lamp states that were
+ * actually shown.
  */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -26,8 +26,8 @@ import { makeSquare } from '../square-network.ts';
 
 const isHere = isInstalled && hasSumo('netgenerate', process.env);
 
-tellSumoLeftOut('real nodes that drive the traffic of SUMO');
-tellLeftOut('real nodes that drive one of the seven scenarios');
+tellSumoLeftOut('real nodes controlling SUMO traffic');
+tellLeftOut('real nodes controlling one of the seven scenarios');
 
 interface Driving extends Partial<DriveSetup> {
   readonly control: Control;
@@ -56,7 +56,7 @@ const driven = async (file: string, { control, kill = [], cut = [], ...rest }: D
   });
 };
 
-describe.skipIf(!isHere)('a square of four traffic lights', () => {
+describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
   const config = isHere ? makeSquare() : '';
 
   test('has less delay under adaptive control than under SUMO’s own programs', async () => {
@@ -65,14 +65,14 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     const outcome = await driven(config, { control: 'adaptive' });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
     expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
-    // Less delay means less fuel, but never none.
+    // Less delay reduces emissions, but cannot eliminate them.
     expect(outcome.co2Kg).toBeLessThan(own.co2Kg);
     expect(outcome.co2Kg).toBeGreaterThan(own.co2Kg / 2);
     expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(50);
   });
 
   test.each(['fixed', 'actuated', 'coordinated'] as const)(
-    'is driven safely under %s control',
+    'runs safely under %s control',
     async (control) => {
       const outcome = await driven(config, { control });
       expect(outcome).toMatchObject({ unsafe: 0, teleports: 0 });
@@ -80,7 +80,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     },
   );
 
-  test('is driven as two districts, each with a leader and a plan of its own', async () => {
+  test('runs as two districts, each with its own leader and plan', async () => {
     const scenario = await readScenario(config);
     const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
     const filed = filedDistrict(scenario, { ...settings, control: 'coordinated' });
@@ -92,9 +92,9 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     expect(outcome.arrived).toBeGreaterThan(outcome.vehicles * 0.5);
   });
 
-  test('has one planning step for each light and second, which takes a part of the time', async () => {
+  test('runs one planning step per traffic light per second, and reports the planner’s share of the run time', async () => {
     const { planning, wallS, sumoS } = await driven(config, { control: 'adaptive', endS: 60 });
-    // No node gets the readings after the last second.
+    // The readings from the last second are not delivered to any node.
     expect(planning.steps).toBe(4 * 59);
     expect(planning.medianMs).toBeGreaterThan(0);
     expect(planning.maxMs).toBeGreaterThanOrEqual(planning.p99Ms);
@@ -102,7 +102,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     expect(planning.wallPercent).toBeLessThan(100 * (1 - sumoS / wallS));
   });
 
-  test('gets diagrams with any sensing: a line for each vehicle on a street, and the arrivals in each direction', async () => {
+  test('produces diagrams even with loop sensing: vehicle trajectories, and arrivals in each direction', async () => {
     const scenario = await readScenario(config);
     const settings = {
       control: 'actuated',
@@ -139,7 +139,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(10);
   });
 
-  test('shows nothing unsafe when the leader is killed and links are cut: its lamps flash, and it returns', async () => {
+  test('stays safe when the leader is killed and links are cut, and the leader’s lamps flash until it restarts', async () => {
     const outcome = await driven(config, {
       control: 'adaptive',
       kill: ['leader@60..100'],
@@ -153,12 +153,12 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
       '50 cut 1 of 6 links: n2-n4',
       `60 kill ${first?.leader}`,
       `100 start ${first?.leader}`,
-      '150 mend 1 links',
+      '150 restore 1 links',
     ]);
     expect(second?.leader).not.toBe(first?.leader);
     expect(outcome.leaderlessS).toBeLessThan(10);
-    // Its lamps finish the accepted sequence and then flash; they are served again soon after the
-    // restart.
+    // The killed node's lamps complete the accepted sequence and then flash. Normal operation
+    // resumes soon after the restart.
     const [flash, ...others] = outcome.flashing;
     expect(others).toEqual([]);
     expect(flash?.atS).toBeGreaterThan(60);
@@ -166,7 +166,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     expect((flash?.atS ?? 0) + (flash?.forS ?? 0)).toBeLessThan(130);
   });
 
-  test('has no leader without a majority of its voters, and the other lamps go on', async () => {
+  test('has no leader without a majority of voters, while the surviving nodes keep controlling their lamps', async () => {
     const outcome = await driven(config, { control: 'adaptive', kill: ['majority@60..160'] });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [] });
     expect(outcome.leaderlessS).toBeGreaterThan(90);
@@ -175,7 +175,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
     expect(outcome.leaders.at(-1)?.atS).toBeGreaterThan(160);
   });
 
-  test('gives the same run for the same seed', async () => {
+  test('produces the same results for the same seed', async () => {
     const figures = async () => {
       const outcome = await driven(config, { control: 'adaptive', endS: 120 });
       const { wallS, sumoS, memoryMB, planning, ...rest } = outcome;
@@ -188,7 +188,7 @@ describe.skipIf(!isHere)('a square of four traffic lights', () => {
 });
 
 test.skipIf(!isInstalled || !hasScenarios)(
-  'a quarter of an hour of traffic in Ingolstadt has less delay than under SUMO’s own programs',
+  '15 minutes of traffic in Ingolstadt have less delay than under SUMO’s own programs',
   async () => {
     const file = scenarioFile('ingolstadt1').replace('.net.xml', '.sumocfg');
     const scenario = await readScenario(file);

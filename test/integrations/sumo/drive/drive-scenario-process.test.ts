@@ -23,7 +23,7 @@ test.each<[DriveOptions, string]>([
   [{ redClearanceS: Number.NaN }, 'redClearanceS must be a number from 0 to 86400, but is NaN'],
   [{ maxDistrictSize: 0 }, 'maxDistrictSize must be an integer from 1 to'],
   [JSON.parse('{"control":"best"}'), 'control must be one of fixed, actuated,'],
-  [{ redClearanceS: 'network' }, 'there is no file missing.sumocfg'],
+  [{ redClearanceS: 'network' }, 'missing.sumocfg does not exist'],
 ])('a missing scenario with the options %o is rejected: %s', async (options, message) => {
   const result = driveScenario('missing.sumocfg', options);
   await expect(result).rejects.toThrow(OperatorError);

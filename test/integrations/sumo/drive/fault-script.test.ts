@@ -1,24 +1,29 @@
-/** Proves how `--kill` and `--cut` are read, and what the faults do to a city without traffic. */
+/**
+ * Tests the parsing of `--kill` and `--cut`, and the effects of these faults on a simulated
+ * district without traffic.
+ */
 import { expect, test } from 'vitest';
 import { FaultEffects, leaderOf } from '../../../../integrations/sumo/drive/fault-effects.ts';
 import { type FaultOptions, readFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import { City } from '../../../../simulation/district/city.ts';
 import { town } from '../../../../simulation/district/town.ts';
 
-test('every mistake is reported with its place and the correct form', () => {
+test('every invalid fault is reported with its option and the expected format', () => {
   const words = { kill: ['bob@60', 'n1@soon'], cut: ['n1-n9@60', 'third@900..10', 'n1-n2'] };
   expect(() => readFaults(words, town(3))).toThrow(
     [
-      '--kill bob@60: there is no node bob; leader is whoever leads, majority he and as many voters as make one',
-      '--kill n1@soon: after @ come seconds, as in n3@600, or from when to when, as in n3@600..900',
-      '--cut n1-n9@60: no two nodes are named so; a link is n1-n2, a third of them third, each of them all; nodes are n1, n2, n3',
-      '--cut third@900..10: after @ come seconds, as in n3@600, or from when to when, as in n3@600..900',
-      '--cut n1-n2: after @ come seconds, as in n3@600, or from when to when, as in n3@600..900',
+      '--kill bob@60: unknown node bob; use a node id, leader (the current leader) ' +
+        'or majority (the leader and enough voters to form a majority)',
+      '--kill n1@soon: expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900',
+      '--cut n1-n9@60: unknown link; use a pair of nodes such as n1-n2, third (a third of the links) ' +
+        'or all (every link); the nodes are n1, n2, n3',
+      '--cut third@900..10: expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900',
+      '--cut n1-n2: expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900',
     ].join('\n'),
   );
 });
 
-/** A city that has run for half a minute, and then for a while with this fault. */
+/** Runs a simulation for 30 s without faults, and then for `forS` seconds with the given faults. */
 const hurt = async (words: Partial<FaultOptions>, { seed = 1, forS = 60 } = {}) => {
   const watch = new FaultEffects();
   const city = new City({
@@ -41,7 +46,7 @@ const hurt = async (words: Partial<FaultOptions>, { seed = 1, forS = 60 } = {}) 
   return { before, city, ...watch.end() };
 };
 
-test('a killed leader returns; another node leads, and its intersection flashes meanwhile', async () => {
+test('another node takes over from a killed leader, which restarts after ten seconds', async () => {
   const { before, deeds, leaders, leaderlessS, flashing } = await hurt({ kill: ['leader@5'] });
   expect(deeds).toEqual([
     { atS: 5, what: `kill ${before?.leader}` },
@@ -53,7 +58,7 @@ test('a killed leader returns; another node leads, and its intersection flashes 
   expect(flashing.length).toBeLessThanOrEqual(1);
 });
 
-test('after a majority of the voters is killed there is no leader until they return', async () => {
+test('after a majority of the voters is killed, there is no leader until they restart', async () => {
   const { deeds, leaders, leaderlessS } = await hurt({ kill: ['majority@5..35'] });
   expect(deeds[0]?.what.split(', ')).toHaveLength(3);
   expect(leaderlessS).toBeGreaterThan(29);
@@ -64,13 +69,13 @@ test('while all links are cut there is no leader, and no intersection flashes', 
   const { deeds, leaderlessS, flashing } = await hurt({ cut: ['all@5..35'] });
   expect(deeds).toEqual([
     { atS: 5, what: 'cut 10 of 10 links' },
-    { atS: 35, what: 'mend 10 links' },
+    { atS: 35, what: 'restore 10 links' },
   ]);
   expect(leaderlessS).toBeGreaterThan(20);
   expect(flashing).toEqual([]);
 });
 
-test('a node that is killed for good stays down', async () => {
+test('a node that is killed with an open-ended range stays down', async () => {
   const { city, flashing } = await hurt({ kill: ['n4@5..'] });
   expect(city.place('n4').standing).toBe('down');
   expect(flashing.at(-1)).toMatchObject({ intersection: 'x4' });
@@ -79,7 +84,7 @@ test('a node that is killed for good stays down', async () => {
 test('the seed selects a third of the links, which are restored at the given time', async () => {
   const cut = async (seed: number) => {
     const { deeds } = await hurt({ cut: ['third@0..1'] }, { seed, forS: 2 });
-    expect(deeds[1]).toEqual({ atS: 1, what: 'mend 3 links' });
+    expect(deeds[1]).toEqual({ atS: 1, what: 'restore 3 links' });
     return deeds[0]?.what;
   };
   const first = await cut(1);

@@ -1,4 +1,7 @@
-/** Programs for SUMO show the timing of the district, and no greens that cross without yielding. */
+/**
+ * Exported SUMO programs reproduce the district's timing, and never show conflicting greens unless
+ * one of them yields.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
@@ -11,7 +14,7 @@ import { type RawLight, rawLights } from '../raw-network.ts';
 import { hasScenarios, importText, SCENARIOS, scenarioFile, tellLeftOut } from '../read-fixture.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
-/** The same two intersections for Synchro and for SUMO. */
+/** The same two intersections as a SUMO network and as a Synchro file. */
 const streets = read('main-street.net.xml');
 const timing = read('../../synchro/main-street.csv');
 
@@ -21,7 +24,9 @@ const synchroExport = async (utdf = timing, network = streets) =>
     await readSumoNetwork([network]),
   );
 
-/** What a signal shows, with the seconds of the cycle; red is left out. */
+/**
+ * Lists the non-red intervals of a link, each with its state and its start and end in the cycle.
+ */
 const shownBy = ({ phases }: SumoProgram, link: number): string[] => {
   const spans: { letter: string; fromS: number; untilS: number }[] = [];
   let atS = 0;
@@ -36,7 +41,10 @@ const shownBy = ({ phases }: SumoProgram, link: number): string[] => {
     .map(({ letter, fromS, untilS }) => `${letter} ${+fromS.toFixed(3)}–${+untilS.toFixed(3)}`);
 };
 
-/** Foes that are green together while none of them yields, by the network’s own text. */
+/**
+ * Lists conflicting links that are green together while neither yields, according to the raw
+ * network XML.
+ */
 const crossingIn = ({ foes, response }: RawLight, { phases }: SumoProgram): string[] =>
   phases.flatMap(({ state }) =>
     [...foes].flatMap(([a, others]) =>
@@ -54,8 +62,8 @@ const foesIn = (network: string, programs: readonly SumoProgram[]): string[] => 
   return programs.flatMap((program) => crossingIn(lights.get(program.light) as RawLight, program));
 };
 
-describe('the timing of Synchro', () => {
-  test('is shown by the signals of the same movements, to the tenth of a second', async () => {
+describe('Synchro timing', () => {
+  test('is exported to the links of the same movements, to a tenth of a second', async () => {
     const { programs } = await synchroExport();
     const [first, second] = programs;
     expect(programs.map(({ light, offsetS }) => [light, offsetS])).toEqual([
@@ -65,10 +73,10 @@ describe('the timing of Synchro', () => {
     for (const { phases } of programs) {
       expect(phases.reduce((sum, { durationS }) => sum + durationS, 0)).toBeCloseTo(90, 6);
     }
-    // From the west straight ahead, on both lanes.
+    // Links 10 and 11 are the two through lanes from the west.
     expect(shownBy(first as SumoProgram, 10)).toEqual(['G 13–45.5', 'y 45.5–49']);
     expect(shownBy(first as SumoProgram, 11)).toEqual(['G 13–45.5', 'y 45.5–49']);
-    // From the west to the left: the arrow, then yielding to the oncoming traffic.
+    // Link 12 is the left turn from the west: first protected, then permissive.
     expect(shownBy(first as SumoProgram, 12)).toEqual([
       'G 0–11',
       'y 11–14',
@@ -78,37 +86,37 @@ describe('the timing of Synchro', () => {
     expect(second?.phases.some(({ state }) => state.includes('G'))).toBe(true);
   });
 
-  test('never lets traffic cross that does not yield, also on a round green', async () => {
+  test('never gives green to conflicting movements unless one yields, even on a circular green', async () => {
     const { programs } = await synchroExport();
     expect(foesIn(streets, programs)).toEqual([]);
     const [, second] = programs;
-    // All of the west have one round green; who turns left there yields.
+    // All movements from the west share a circular green, on which the left turn yields.
     expect(shownBy(second as SumoProgram, 11)).toEqual(['G 0–55', 'y 55–58.5']);
     expect(shownBy(second as SumoProgram, 13)).toEqual(['g 0–55', 'y 55–58.5']);
   });
 
-  test('says by name what has no counterpart', async () => {
+  test('causes a warning for each movement or traffic light that cannot be matched', async () => {
     const closed = streets.replace(/.*from="bay_1" to="1_11".*\n/, '');
     const rows = closed.replace(/.*<request index="12" response="0000000011000".*\n/, '');
     const { warnings } = await synchroExport(timing, rows);
     expect(warnings).toEqual([
-      { place: '1', message: 'the network has no way for W-l (1.W-10 → 1.N-11)' },
+      { place: '1', message: 'the network has no connection for W-l (1.W-10 → 1.N-11)' },
     ]);
     const elsewhere = await synchroExport(timing, streets.replaceAll('to="2"', 'to="5"'));
     expect(elsewhere.programs.map(({ light }) => light)).toEqual(['1']);
     expect(elsewhere.warnings.map(({ place, message }) => `${place} ${message}`)).toEqual([
-      '2 has no light in the network',
-      '2 no intersection of the district has this light; SUMO keeps its program',
+      '2 has no traffic light in the network',
+      '2 no intersection of the district matches this traffic light; SUMO keeps its program',
     ]);
   });
 
-  test('also fits a part that was cut out of a city, whose streets end early', async () => {
+  test('also matches a cropped network whose streets end early', async () => {
     const whole = await synchroExport();
     const cut = streets.replace('from="1" to="11"', 'from="1" to="bay2"');
     expect(await synchroExport(timing, cut)).toEqual(whole);
   });
 
-  test('leaves turns without a signal free where they yield, and else beside their neighbours', async () => {
+  test('leaves an unsignalised turn permissive if the network makes it yield', async () => {
     const free = timing.replace('Shared,2,0,3,,0,3,,', 'Shared,2,0,1,,0,3,,');
     const utdf = free.replace('PermPhase1,2,2,,2,2,', 'PermPhase1,2,2,,-1,2,');
     const { programs, warnings } = await synchroExport(utdf);
@@ -120,7 +128,7 @@ describe('the timing of Synchro', () => {
   });
 });
 
-test('the district of a network gives that network its own programs back', async () => {
+test('exporting an imported district reproduces the network’s programs', async () => {
   const network = await readSumoNetwork([streets]);
   const { district } = await importText(streets, { asFiled: true });
   const { programs, warnings } = exportPrograms(district.intersections, network);
@@ -130,7 +138,7 @@ test('the district of a network gives that network its own programs back', async
   );
 });
 
-test('the written file has the same programs, whatever the names of lights', async () => {
+test('the program file round-trips, even if a traffic light id needs XML escaping', async () => {
   const named = streets.replaceAll(/(tlLogic id|tl)="1"/g, '$1="a&amp;b"');
   const { programs } = await synchroExport(timing, named);
   expect(programs[0]?.light).toBe('a&b');
@@ -138,7 +146,7 @@ test('the written file has the same programs, whatever the names of lights', asy
   expect(again.programs).toEqual(programs);
 });
 
-test('SUMO can read them beside the network’s programs and those of a comparison', async () => {
+test('exported program ids do not collide with those of the network or of the baseline programs', async () => {
   const { programs } = await synchroExport();
   const compared = ownProgramsFile({ programs }, { control: 'sumo-fixed' });
   const all = await readSumoNetwork([streets.replace('</net>', ''), compared, '</net>']);
@@ -146,12 +154,15 @@ test('SUMO can read them beside the network’s programs and those of a comparis
   expect(new Set(names).size).toBe(names.length);
 });
 
-tellLeftOut('exported programs of real networks');
+tellLeftOut('the export of programs for real networks');
 
-test.runIf(hasScenarios).each(SCENARIOS)('no foes are green together in %s', async (name) => {
-  const text = readFileSync(scenarioFile(name), 'utf8');
-  const { district } = await importText(text, { asFiled: true });
-  const { programs } = exportPrograms(district.intersections, await readSumoNetwork([text]));
-  expect(programs.length).toBeGreaterThan(0);
-  expect(foesIn(text, programs)).toEqual([]);
-});
+test.runIf(hasScenarios).each(SCENARIOS)(
+  'no conflicting links are green together in %s',
+  async (name) => {
+    const text = readFileSync(scenarioFile(name), 'utf8');
+    const { district } = await importText(text, { asFiled: true });
+    const { programs } = exportPrograms(district.intersections, await readSumoNetwork([text]));
+    expect(programs.length).toBeGreaterThan(0);
+    expect(foesIn(text, programs)).toEqual([]);
+  },
+);

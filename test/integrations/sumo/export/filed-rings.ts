@@ -1,13 +1,13 @@
 /**
- * Compares programs of SUMO’s type NEMA with Synchro’s file, by the text of both alone. It shares no
- * code with the import and the export.
+ * Compares SUMO NEMA programs with a Synchro UTDF file, using only the raw text of both. Shares no
+ * code with the importer or the exporter.
  */
 type Row = ReadonlyMap<string, string>;
 
 const valueIn = (text: string, name: string): string =>
   new RegExp(`[ "]${name}"?(?: value)?="([^"]*)"`).exec(text)?.[1] ?? '';
 
-/** The rows of a node in the table of phases or of timing plans, by their names. */
+/** Returns a node's rows in the `Phases` or `Timeplans` table, by record name. */
 const rowsOf = (utdf: string, table: string, id: string): ReadonlyMap<string, Row> => {
   const [, part = ''] = utdf.split(`[${table}]`);
   const [body = ''] = part.split('\n[');
@@ -23,7 +23,7 @@ const rowsOf = (utdf: string, table: string, id: string): ReadonlyMap<string, Ro
   );
 };
 
-/** Every difference, and how many programs were compared. */
+/** Returns all differences, and the number of programs that were compared. */
 export const comparedRings = (utdf: string, programs: string) => {
   const differences: string[] = [];
   const texts = [...programs.matchAll(/<tlLogic [^>]*type="NEMA"[\s\S]*?<\/tlLogic>/g)];
@@ -55,11 +55,13 @@ export const comparedRings = (utdf: string, programs: string) => {
       const written = (attribute: string) => Number(valueIn(row, attribute));
       same(`gap of ${name}`, written('vehext'), filed('VehExt', name));
       same(`amber of ${name}`, written('yellow'), filed('Yellow', name));
-      if (row.includes('G')) same(`least of ${name}`, written('minDur'), filed('MinGreen', name));
+      if (row.includes('G'))
+        same(`minimum green of ${name}`, written('minDur'), filed('MinGreen', name));
       const splitS = (filed('End', name) - filed('Start', name) + cycleS) % cycleS || cycleS;
       const lastsS = written('maxDur') + written('yellow') + written('red');
       same(`split of ${name}`, lastsS.toFixed(2), splitS.toFixed(2));
-      if (written('red') < filed('AllRed', name)) differences.push(`${id} red of ${name}`);
+      if (written('red') < filed('AllRed', name))
+        differences.push(`${id} red clearance of ${name}`);
     }
     for (const ring of ['ring1', 'ring2']) {
       const order = list(ring).filter((name) => name !== '0');
@@ -75,7 +77,7 @@ export const comparedRings = (utdf: string, programs: string) => {
     const recalls = (value: number) => inUse.filter((name) => filed('Recall', name) === value);
     same('maximum recalls', list('maxRecall'), recalls(3));
     const lacking = recalls(1).filter((name) => !list('minRecall').includes(name));
-    same('minimum recalls that are missing', lacking, []);
+    same('missing minimum recalls', lacking, []);
     if (set('Control Type') !== '3') continue;
     const coordinated = list('barrier2Phases');
     const references = set('Reference Phase').split('0').filter(Boolean);

@@ -1,4 +1,7 @@
-/** SUMO runs exported programs with sensors: in the cycle of the file, and as the traffic calls. */
+/**
+ * SUMO runs the exported actuated programs with the cycle length of the UTDF file, and they respond
+ * to traffic.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,12 +15,12 @@ import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
 import { comparedRings } from './filed-rings.ts';
 
-tellSumoLeftOut('programs with sensors in SUMO');
+tellSumoLeftOut('actuated programs in SUMO');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** Writes the programs of a UTDF file for a network, and returns them with the warnings. */
+/** Exports the programs of a UTDF file for a network, and returns them with the warnings. */
 const exported = async (utdf: string, network: string) => {
   const checked = checkDistrict(importUtdf(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
@@ -26,7 +29,7 @@ const exported = async (utdf: string, network: string) => {
   return made;
 };
 
-/** Runs SUMO in the folder. Returns what it warned of. */
+/** Runs SUMO in the temporary directory, and returns its log. */
 const run = (network: string, additional: readonly string[], endS: number): string => {
   const log = join(folder, 'sumo.log');
   const files = ['-n', network, '-a', ['nema.add.xml', ...additional].join(',')];
@@ -39,7 +42,7 @@ const run = (network: string, additional: readonly string[], endS: number): stri
   return readFileSync(log, 'utf8');
 };
 
-test.runIf(isInstalled)('greens last as long as traffic comes, within the cycle', async () => {
+test.runIf(isInstalled)('greens are extended while traffic arrives, within the cycle', async () => {
   const network = path('main-street.net.xml');
   await exported(path('../../synchro/main-street.csv'), network);
   const flow = (id: string, from: string, to: string, every: number) =>
@@ -55,7 +58,7 @@ test.runIf(isInstalled)('greens last as long as traffic comes, within the cycle'
   const states = [
     ...readFileSync(join(folder, 'states.xml'), 'utf8').matchAll(/time="([\d.]+)".*state="(\w+)"/g),
   ].map(([, time, state = '']) => ({ atS: Number(time), state }));
-  /** The greens of a signal after the first two cycles: from, and how long. */
+  /** Returns the end time and duration of each green of a link, after the first two cycles. */
   const greens = (link: number) => {
     const changes = states.filter(({ state }, k) => state[link] !== states[k - 1]?.state[link]);
     return changes.flatMap(({ atS, state }, k) => {
@@ -64,25 +67,27 @@ test.runIf(isInstalled)('greens last as long as traffic comes, within the cycle'
       return isGreen ? [{ untilS, lastsS: untilS - atS }] : [];
     });
   };
-  // From the west straight ahead: phase 2, which ends at 58 s of each cycle of 90 s, or later by the
-  // shortest arrow and its change where nobody calls it.
+  // The through movement from the west is phase 2, which ends at 58 s in each 90 s cycle. If the
+  // left-turn phase is not called, phase 2 ends later by up to that phase's minimum green and
+  // clearance.
   const ends = greens(10).map(({ untilS }) => untilS % 90);
   expect(ends.length).toBeGreaterThan(5);
   expect(ends.filter((atS) => atS < 58 || atS > 58 + 9)).toEqual([]);
-  // From the north straight ahead: phase 4, whose split is 27.5 s.
+  // The through movement from the north is phase 4, whose split is 27.5 s.
   const busy = greens(1).map(({ lastsS }) => lastsS);
   expect(busy.length).toBeGreaterThan(5);
   expect(busy.filter((lastsS) => lastsS < 8 || lastsS > 27.5)).toEqual([]);
-  // From the west to the left: the arrow ends soon after the only car, long before its 11 s.
+  // The protected left turn from the west gaps out after its only vehicle, well before its maximum
+  // of 11 s.
   expect(greens(12).map(({ lastsS }) => lastsS)).toContain(5);
 });
 
 const tempe = path('../../../../../shared/field/tempe');
 const hasTempe = existsSync(tempe);
-if (!hasTempe) console.log(`left out: the controllers of Tempe, ${tempe} is absent`);
+if (!hasTempe) console.log(`skipped the controllers of Tempe: ${tempe} does not exist`);
 
 test.runIf(isInstalled && hasTempe)(
-  'SUMO loads the controllers of a real city, with the rings of its file, without a warning',
+  'the programs of a real city match the rings in its UTDF file, and SUMO loads them without warnings',
   async () => {
     const network = join(folder, 'tempe.net.xml');
     const [nodes, edges, connections] = ['nod', 'edg', 'con'].map((kind) =>
@@ -98,7 +103,9 @@ test.runIf(isInstalled && hasTempe)(
     const { differences, count } = comparedRings(readFileSync(utdf, 'utf8'), text);
     expect(differences).toEqual([]);
     expect(count).toBe(171);
-    const fixed = warnings.filter(({ message }) => message.includes('it keeps a fixed program'));
+    const fixed = warnings.filter(({ message }) =>
+      message.includes('a fixed-time program is exported instead'),
+    );
     expect(fixed).toHaveLength(243 - count);
     expect(run(network, [], 120)).not.toContain('Warning');
   },

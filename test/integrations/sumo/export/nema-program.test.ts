@@ -1,4 +1,7 @@
-/** Programs that follow sensors have the rings of Synchro’s file, or say why SUMO cannot run them. */
+/**
+ * Actuated programs reproduce the rings in the Synchro file. If SUMO cannot run a controller, a
+ * warning gives the reason.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
@@ -20,13 +23,13 @@ const nemaExport = async (utdf = timing) =>
     actuatedControllers(utdf),
   );
 
-test('rings, gaps, splits, recalls and offsets are those of the file', async () => {
+test('rings, gaps, splits, recalls and offsets match the UTDF file', async () => {
   const { programs, warnings } = await nemaExport();
   expect(comparedRings(timing, programFile(programs))).toEqual({ differences: [], count: 2 });
   expect(warnings).toEqual([]);
 });
 
-test('the comparison finds what differs', async () => {
+test('the comparison detects differences', async () => {
   const { programs } = await nemaExport();
   const other = timing.replace('VehExt,2,3,', 'VehExt,2,4,').replace('Start,1,12.5', 'Start,1,11');
   const { differences } = comparedRings(other, programFile(programs));
@@ -34,7 +37,7 @@ test('the comparison finds what differs', async () => {
   expect(differences).toContain('1 ring1 after 4: 11, not 12.5');
 });
 
-test('whoever crosses the traffic of a phase beside it yields', async () => {
+test('a movement that conflicts with a concurrent phase yields', async () => {
   const { programs } = await nemaExport();
   for (const { light, phases, params } of programs) {
     const { foes, response } = rawLights(streets).get(light) ?? {};
@@ -60,37 +63,41 @@ test('whoever crosses the traffic of a phase beside it yields', async () => {
   }
 });
 
-test('phases with a lane that no sensor of SUMO sees are called in every cycle', async () => {
-  // From the south, people turn left on the round green, from a lane of their own.
+test('a phase with a lane that has no SUMO detector is on minimum recall', async () => {
+  // The left turn from the south has its own lane, and is only permissive.
   const { programs } = await nemaExport(timing.replace('Phase1,1,3,8,', 'Phase1,1,,8,'));
   expect(programs[0]?.params?.get('minRecall')).toBe('8');
 });
 
-test('phases that end at a barrier together turn red at once, as SUMO needs it', async () => {
+test('phases that end at the same barrier turn red together, as SUMO requires', async () => {
   const utdf = timing.replace('Yellow,1,3,3.5,3,3.5,3,3.5,3,3.5', 'Yellow,1,3,3.5,3,3.5,3,3.5,3,4');
   const { programs, warnings } = await nemaExport(utdf);
   expect(warnings.map(({ place, message }) => `${place} ${message}`)).toEqual([
-    '1 phase 4 turns red 0.5 s earlier, to cross the barrier with its neighbour',
+    '1 phase 4 turns red 0.5 s earlier, to cross the barrier together with the other ring',
   ]);
   expect(comparedRings(utdf, programFile(programs)).differences).toEqual([]);
 });
 
-test('a written program is read as it was', async () => {
+test('the program file round-trips', async () => {
   const { programs } = await nemaExport();
   const again = await readSumoNetwork(['<net>', programFile(programs), '</net>']);
   expect(again.programs).toEqual(programs);
 });
 
 test.each([
-  ['Control Type,1,3', 'Control Type,1,0', 'its controller has no sensors'],
-  ['Node 0,1,1', 'Node 0,1,1\nNode 1,1,3', 'its controller also serves another light'],
-  ['BRP,1,111,112,211,212', 'BRP,1,111,112,211,311', 'SUMO has two barriers, and it has 3'],
-  ['BRP,1,111,112', 'BRP,1,112,111', 'SUMO coordinates the last phases before a barrier'],
+  ['Control Type,1,3', 'Control Type,1,0', 'the controller is pretimed'],
+  ['Node 0,1,1', 'Node 0,1,1\nNode 1,1,3', 'the controller also operates another traffic light'],
+  [
+    'BRP,1,111,112,211,212',
+    'BRP,1,111,112,211,311',
+    'SUMO supports two barriers, but the controller has 3',
+  ],
+  ['BRP,1,111,112', 'BRP,1,112,111', 'SUMO requires coordinated phases to end at a barrier'],
   ['MinGreen,1,5,10', 'MinGreen,1,10,10', 'the minimum green of phase 1 exceeds its split'],
-  ['VehExt,1,1.5,3,', 'VehExt,1,1.5,,', 'phase 2 has no VehExt in the file'],
-])('%s as %s: the light keeps its fixed program', async (filed, other, reason) => {
+  ['VehExt,1,1.5,3,', 'VehExt,1,1.5,,', 'phase 2 has no VehExt in the UTDF file'],
+])('replacing %s with %s exports a fixed-time program instead', async (filed, other, reason) => {
   const { programs, warnings } = await nemaExport(timing.replace(filed, other));
   expect(programs.map(({ type }) => type)).toEqual(['static', 'NEMA']);
   expect(warnings[0]?.message).toContain(reason);
-  expect(warnings[0]?.message).toContain('it keeps a fixed program');
+  expect(warnings[0]?.message).toContain('a fixed-time program is exported instead');
 });

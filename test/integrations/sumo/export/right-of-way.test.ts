@@ -1,9 +1,15 @@
-/** Of two greens whose ways cross, exactly one yields; where that is impossible, one is red. */
+/**
+ * If two conflicting links are green, exactly one yields. If that is impossible, one of them is
+ * red.
+ */
 import { expect, test } from 'vitest';
 import { withRightOfWay } from '../../../../integrations/sumo/export/right-of-way.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 
-/** Two signals that cross, straight ahead and to the left, and who must yield to the other. */
+/**
+ * Builds a traffic light with a through link and a conflicting left turn. `yielding` lists the
+ * links that must yield.
+ */
 const light = (yielding: readonly number[]): Light => ({
   id: 'x',
   position: [0, 0],
@@ -22,12 +28,12 @@ const light = (yielding: readonly number[]): Light => ({
 });
 
 test.each([
-  ['who turns yields to who does not', [1], 'GG', 'Gg', []],
-  ['a green that yields already stays', [1], 'Gg', 'Gg', []],
-  ['where both could, who turns does', [0, 1], 'GG', 'Gg', []],
-  ['two that wait for each other are parted', [0, 1], 'gg', 'gr', [1]],
-  ['so are two of which neither must yield', [], 'GG', 'Gr', [1]],
-  ['a red signal is nobody’s foe', [], 'Gr', 'Gr', []],
+  ['the turn yields to the through movement', [1], 'GG', 'Gg', []],
+  ['a green that is already permissive is unchanged', [1], 'Gg', 'Gg', []],
+  ['if either link could yield, the turn yields', [0, 1], 'GG', 'Gg', []],
+  ['if two permissive links yield to each other, one turns red', [0, 1], 'gg', 'gr', [1]],
+  ['if neither link must yield, one turns red', [], 'GG', 'Gr', [1]],
+  ['a red link conflicts with no other link', [], 'Gr', 'Gr', []],
 ])('%s', (_, yielding, letters, state, parted) => {
   expect(withRightOfWay(light(yielding), [...letters])).toEqual({ state, parted });
 });

@@ -1,4 +1,4 @@
-/** The stages that an import adds for adaptive control alone. */
+/** Tests the additional stages that the importer generates for adaptive control. */
 import { expect, test } from 'vitest';
 import { adaptiveStages } from '../../../../integrations/sumo/import/adaptive-stages.ts';
 import type { GroupedLight } from '../../../../integrations/sumo/import/stages.ts';
@@ -14,7 +14,7 @@ const imported = async (): Promise<readonly Intersection[]> => {
   return district.intersections;
 };
 
-test('groups that do not conflict have a stage in which both have a protected green', async () => {
+test('every pair of compatible vehicle groups has a stage in which both have a protected green', async () => {
   for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
     const table = conflictsOf(pairs);
     const all = [...stages, ...adaptiveStages];
@@ -29,7 +29,7 @@ test('groups that do not conflict have a stage in which both have a protected gr
   }
 });
 
-test('nobody else fits into them, and people get no green that the program does not give', async () => {
+test('generated stages are maximal, and give no pedestrian greens beyond those in the program', async () => {
   for (const { groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
     const table = conflictsOf(pairs);
     const walks = new Set(groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id));
@@ -49,7 +49,7 @@ test('nobody else fits into them, and people get no green that the program does 
   }
 });
 
-test('what a program lights is there already, and is not made again', async () => {
+test('generated stages do not duplicate the stages of the program', async () => {
   const content = ({ green, permissive = [] }: Intersection['stages'][number]) =>
     JSON.stringify([[...green].sort(), [...permissive].sort()]);
   for (const { stages, adaptiveStages = [] } of await imported()) {
@@ -58,10 +58,13 @@ test('what a program lights is there already, and is not made again', async () =
   }
 });
 
-/** Streets that end at one point, and where each comes from. */
+/** The upstream end of each approach. All approaches end at the origin. */
 const ENDS = { N: [0, 100], E: [100, 0], S: [0, -100], W: [-100, 0] } as const;
 
-/** Four approaches with a through movement and a left turn each. Some fit across the streets. */
+/**
+ * Builds four approaches, each with a through movement and a left turn. Some movements of crossing
+ * streets are compatible.
+ */
 const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
   const approaches = Object.keys(ENDS) as (keyof typeof ENDS)[];
   const edges = new Map(
@@ -104,7 +107,7 @@ const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
   return { light: { light, groups, pairs } as unknown as GroupedLight, edges };
 };
 
-test('movements of crossing streets get no stage of their own, even where they fit', () => {
+test('no stage combines movements of crossing streets, even if they are compatible', () => {
   const { light, edges } = crossing();
   const through = { id: 's1', green: ['N-s', 'S-s'] };
   const stages = adaptiveStages(light, [through], edges).map(({ green }) => [...green].sort());

@@ -1,4 +1,4 @@
-/** Proves how a network’s traffic lights are imported, on a small network made by hand. */
+/** Tests the import of traffic lights on a small hand-written network. */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { crossing, importText, twoLights } from '../read-fixture.ts';
@@ -6,7 +6,7 @@ import { crossing, importText, twoLights } from '../read-fixture.ts';
 const NIGHT = 'GGgrGGG';
 
 describe('importing a network', () => {
-  test('the district passes every check and names a node for each light', async () => {
+  test('the district is valid and has one node per traffic light', async () => {
     const { district } = await crossing();
     expect(checkDistrict(district)).toHaveProperty('district');
     expect(district.intersections.map(({ id, node }) => [id, node])).toEqual([
@@ -16,17 +16,19 @@ describe('importing a network', () => {
     expect(district.expect).toBe(2);
   });
 
-  test('a network with more lights than a district can have is rejected with the remedy', async () => {
+  test('a network with too many traffic lights for a district is rejected', async () => {
     const [, inside = ''] = /<net[^>]*>([\s\S]*)<\/net>/.exec(twoLights) ?? [];
     const copy = (_: unknown, k: number) =>
       inside.replaceAll(/ (id|from|to|via|tl|incLanes)="([^"]*)"/g, (_, name, ids: string) => {
         return ` ${name}="${ids.replaceAll(/(^| )(:?)/g, `$1$2${k}-`)}"`;
       });
     const town = `<net>${Array.from({ length: 501 }, copy).join('')}</net>`;
-    await expect(importText(town)).rejects.toThrow('it has 1002 traffic lights, and a district');
+    await expect(importText(town)).rejects.toThrow(
+      'the network has 1002 traffic lights, but a district',
+    );
   });
 
-  test('a network whose positions are degrees is warned of first, with the remedy', async () => {
+  test('the first warning for a network with coordinates in degrees gives the remedy', async () => {
     const degrees = twoLights.replaceAll(/ ([xy])="([^"]+)"/g, (_, axis, metres) => {
       return ` ${axis}="${metres / 111_000}"`;
     });
@@ -34,11 +36,11 @@ describe('importing a network', () => {
     expect(JSON.stringify((await importText(twoLights)).warnings)).not.toContain('degrees');
   });
 
-  test('the same network gives the same district', async () => {
+  test('the import is deterministic', async () => {
     expect((await crossing()).district).toEqual((await crossing()).district);
   });
 
-  test('signals that always show the same and come from one edge are one group', async () => {
+  test('links from one edge that always show the same state form one signal group', async () => {
     const { west } = await crossing();
     expect(
       west.groups.map(({ id, movements = [] }) => [id, movements.map(({ link }) => link)]),
@@ -52,7 +54,7 @@ describe('importing a network', () => {
     ]);
   });
 
-  test('foes are conflicts, and a permissive turn of a safe stage yields', async () => {
+  test('foes become conflicts, and permissive turns in safe stages become yields', async () => {
     const { west } = await crossing();
     expect(west.conflicts).toEqual([
       ['E-s', 'S-l'],
@@ -62,7 +64,8 @@ describe('importing a network', () => {
       ['S-r', 'W-s'],
       ['S-l', 'W-s'],
     ]);
-    // By the matrix alone S-l would yield to three more; no stage of the network lights it so.
+    // The right-of-way matrix has S-l yield to three more groups, but no stage of the network shows
+    // it as permissive.
     expect(west.yields).toEqual([
       ['E-l', 'W-r'],
       ['E-l', 'W-s'],
@@ -97,7 +100,7 @@ describe('importing a network', () => {
     expect(east.conflicts.map((pair) => pair.join(' '))).not.toContain('N-r1 N-r2');
   });
 
-  test('foes that leave one edge for different ones cross: they conflict', async () => {
+  test('foes that lead from one edge to different edges conflict', async () => {
     const text = twoLights
       .replace('response="0000000" foes="0001000"', 'response="0000000" foes="0001010"')
       .replace('response="1110000" foes="1111000"', 'response="1110001" foes="1111001"');
@@ -107,13 +110,13 @@ describe('importing a network', () => {
     expect(west.merges).toBeUndefined();
   });
 
-  test('a crossing is a group of pedestrians whose clearance is the time to walk across', async () => {
+  test('a crossing becomes a pedestrian group whose clearance time is the crossing time', async () => {
     const { east } = await crossing();
     const crossed = east.groups.find(({ id }) => id === 'N-ped');
     expect(crossed).toMatchObject({ kind: 'pedestrian', amberS: 8 });
   });
 
-  test('stop-then-turn is red, and noted on its movement', async () => {
+  test('a turn on red after stopping is imported as red, and flagged on its movement', async () => {
     const { west } = await crossing();
     const turns = west.groups.flatMap(({ movements = [] }) => movements);
     expect(turns.filter((turn) => turn.stopThenTurn).map(({ link }) => link)).toEqual([4]);
@@ -121,7 +124,7 @@ describe('importing a network', () => {
     expect([...(last?.green ?? []), ...(last?.permissive ?? [])]).not.toContain('W-r');
   });
 
-  test('times come from the programs', async () => {
+  test('signal times are taken from the programs', async () => {
     const { west, east } = await crossing();
     const times = west.groups.map((group) => [group.id, group.minGreenS, group.maxGreenS]);
     expect(times).toContainEqual(['W-s', 4, 55]);
@@ -133,11 +136,12 @@ describe('importing a network', () => {
       'S-r',
       'S-l',
     ]);
-    // The all-red after the pedestrian green is the time to finish walking.
+    // The all-red phase after the pedestrian green counts as pedestrian clearance, not as red
+    // clearance.
     expect(east.groups.every(({ redClearanceS }) => redClearanceS === 0)).toBe(true);
   });
 
-  test('the operator’s times replace those of the programs', async () => {
+  test('timing options override the times in the programs', async () => {
     const { west, east } = await crossing(twoLights, {
       amberS: 2,
       redClearanceS: 1.5,
@@ -149,7 +153,7 @@ describe('importing a network', () => {
     }
   });
 
-  test('links lead through junctions without lights from stop line to stop line', async () => {
+  test('links run from stop line to stop line, through unsignalised junctions', async () => {
     const { district } = await crossing();
     expect(district.links).toEqual([
       {
@@ -174,46 +178,46 @@ describe('importing a network', () => {
   });
 });
 
-describe('special cases of networks', () => {
-  test('a program of the wrong length is left out', async () => {
+describe('edge cases in networks', () => {
+  test('a program whose states differ in length is skipped', async () => {
     const { west, warnings } = await crossing(twoLights.replace(NIGHT, `${NIGHT}r`));
     expect(west.programs?.map(({ id }) => id)).toEqual(['day']);
     expect(warnings).toEqual([
       {
         place: 'west program night',
-        message: 'phases 0 and 1 differ in length; the program is left out',
+        message: 'the states of phases 0 and 1 differ in length; the program is skipped',
       },
     ]);
   });
 
-  test('lamps that are switched off become red, with a warning', async () => {
+  test('signals that are switched off are imported as red, with a warning', async () => {
     const { west, warnings } = await crossing(twoLights.replaceAll('rrGG', 'ooGG'));
     expect(west.stages.map(({ green }) => green)).toContainEqual(['S-r', 'S-l']);
     expect(warnings).toContainEqual({
       place: 'west program day',
-      message: 'switches lamps off in phase 5; here they are red',
+      message: 'switches signals off in phase 5; they are imported as red',
     });
   });
 
-  test('a group that no program lights gets a stage of its own', async () => {
+  test('a stage is generated for a group that is never green in any program', async () => {
     const { west, warnings } = await crossing(twoLights.replaceAll('rrGG', 'rrGr'));
     expect(west.stages.at(-1)).toEqual({ id: 's4', green: ['S-l', 'S-r', 'W-r'] });
     expect(warnings.map(({ message }) => message)).toContain(
-      'no sound stage of the network lights S-l; stage s4 was made for it',
+      'no safe stage of the network gives green to S-l; generated stage s4 for it',
     );
   });
 
   test('spaces and slashes in an id are replaced, with a warning', async () => {
     const { district, warnings } = await crossing(twoLights.replaceAll('"west"', '"J 1/west"'));
     expect(district.intersections[0]?.id).toBe('J_1_west');
-    expect(warnings).toContainEqual({ place: 'J 1/west', message: 'is called J_1_west' });
+    expect(warnings).toContainEqual({ place: 'J 1/west', message: 'is renamed to J_1_west' });
     expect(district.links?.map(({ from, to }) => `${from} ${to}`)).toEqual([
       'J_1_west east',
       'east J_1_west',
     ]);
   });
 
-  test('a light whose foes are unknown is left to SUMO, and the others are imported', async () => {
+  test('a traffic light with unknown conflicts stays under SUMO’s control, and the others are imported', async () => {
     const text = twoLights.replace(/ *<request index="6".*\n/, '');
     const { district, warnings } = await importText(text);
     expect(district.intersections.map(({ id }) => id)).toEqual(['east']);
@@ -221,20 +225,21 @@ describe('special cases of networks', () => {
       {
         place: 'west',
         message:
-          'junction west has 6 rows of right of way for 7 movements: who meets whom is unknown; the light is left to SUMO',
+          'junction west has 6 right-of-way rows for 7 movements, so its conflicts are unknown; ' +
+          'SUMO keeps control of this traffic light',
       },
     ]);
     const alone = text.replace(/ *<request index="0".*\n/g, '');
     await expect(importText(alone)).rejects.toThrow(
-      /^no traffic light can be served: west junction west has 5 rows .* \(and 1 more like it\)$/,
+      /^no traffic light can be imported: west junction west has 5 right-of-way rows .* \(and 1 more warnings\)$/,
     );
   });
 
-  test('a light whose programs cannot be read still gets stages', async () => {
+  test('stages are generated for a traffic light whose programs are invalid', async () => {
     const { district, warnings } = await importText(
       twoLights.replaceAll(/state="[a-zA-Z]+"/g, 'state="?"'),
     );
-    expect(warnings.some(({ message }) => message.includes('the program is left out'))).toBe(true);
+    expect(warnings.some(({ message }) => message.includes('the program is skipped'))).toBe(true);
     for (const { stages, programs } of district.intersections) {
       expect(stages.length).toBeGreaterThan(0);
       expect(programs).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Runs the programs of a network twice, without traffic: by SUMO, and by nodes under fixed control.
- * Gives what every light showed, second by second.
+ * Runs a network's signal programs twice without traffic, once in SUMO alone and once with nodes
+ * under fixed-time control, and compares the state of every traffic light in every second.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -20,13 +20,15 @@ import { findSumo } from '../../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 
 const RUN_S = 300;
-/** By then every intersection is in step with the time of its program. */
+/** Time by which every intersection has synchronised with its program. */
 const IN_STEP_S = 60;
 
-/** The states of each light, by second. */
+/** The state of each traffic light in each second. */
 type States = ReadonlyMap<string, ReadonlyMap<number, string>>;
 
-/** SUMO has two letters for yellow, and may let vehicles turn at red. */
+/**
+ * Reads SUMO's state log. Normalises `Y` to `y` (both are yellow), and `s` (turn on red) to `r`.
+ */
 const statesIn = (file: string): States => {
   const states = new Map<string, Map<number, string>>();
   for (const [line] of readFileSync(file, 'utf8').matchAll(/<tlsState [^>]*>/g)) {
@@ -40,7 +42,10 @@ const statesIn = (file: string): States => {
   return states;
 };
 
-/** The signals of each light that control a movement: programs have letters for others too. */
+/**
+ * Returns the link indices of each traffic light that control a movement. Program states can also
+ * contain unused indices.
+ */
 const signalsIn = (network: string): ReadonlyMap<string, ReadonlySet<number>> => {
   const used = new Map<string, Set<number>>();
   for (const [, id = '', link] of network.matchAll(/ tl="([^"]+)" linkIndex="(\d+)"/g)) {
@@ -51,14 +56,19 @@ const signalsIn = (network: string): ReadonlyMap<string, ReadonlySet<number>> =>
 
 export interface Compared {
   readonly lights: number;
-  /** In how many seconds a light showed something else, for those that did. */
+  /**
+   * For each traffic light with differences, the number of seconds in which the states differed.
+   */
   readonly differing: Readonly<Record<string, number>>;
   readonly unsafe: number;
-  /** The places of all warnings of the import. */
+  /** The locations of all import warnings. */
   readonly warned: readonly string[];
 }
 
-/** `programs` is an additional file with signal programs. Lights with sensors run without them. */
+/**
+ * Runs the comparison. `programs` is an additional file with signal programs. Actuated programs are
+ * run as static programs.
+ */
 export const compareStates = async (network: string, programs?: string): Promise<Compared> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-states-'));
   try {
@@ -107,7 +117,7 @@ const compareIn = async (folder: string, network: string, programs?: string): Pr
   const used = signalsIn(text);
   const differing = [...theirs].flatMap(([id, light]) => {
     const links = used.get(id);
-    if (!links) throw new Error(`${id} controls nothing`);
+    if (!links) throw new Error(`${id} controls no links`);
     const seen = (state = '') => [...links].map((link) => state[link]).join('');
     const seconds = [...light].filter(
       ([second, state]) => seen(ours.get(id)?.get(second)) !== seen(state),

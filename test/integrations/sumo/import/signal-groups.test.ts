@@ -1,4 +1,4 @@
-/** Proves how signals become groups where the programs make it difficult. */
+/** Tests how links are combined into signal groups for difficult signal programs. */
 import { expect, test } from 'vitest';
 import { approachNames } from '../../../../integrations/sumo/import/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
@@ -9,7 +9,10 @@ import { conflictsOf } from '../../../../protocol/district/check-intersection.ts
 import { numbered } from '../../../../runtime/import/group-names.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
-/** Links 0 and 1 come from one street, 2 and 3 from another; 0 crosses 2, and 1 crosses 3. */
+/**
+ * Builds a traffic light with links 0 and 1 on one approach, and 2 and 3 on another. Link 0
+ * conflicts with 2, and 1 with 3.
+ */
 const light = (yields: readonly string[], states: readonly string[]): Light => ({
   id: 'here',
   position: [0, 0],
@@ -52,7 +55,7 @@ const grouped = (given: Light) => {
   return { links, groups, pairs: pairGroups(given, groups, phases), phases };
 };
 
-test('two streets of which one always yields to the other are two groups', () => {
+test('two approaches form two groups if one always yields to the other', () => {
   const { links, pairs } = grouped(light(['0 2', '1 3'], ['ggGG']));
   expect(links).toEqual([
     [0, 1],
@@ -61,7 +64,7 @@ test('two streets of which one always yields to the other are two groups', () =>
   expect(pairs.yields).toHaveLength(1);
 });
 
-test('signals that yield crosswise are split, so that their safe stage remains possible', () => {
+test('groups whose links yield in opposite directions are split, so that their safe stage is preserved', () => {
   const { links, groups, pairs, phases } = grouped(light(['0 2', '3 1'], ['gggg']));
   expect(phases[0]?.lit.size).toBe(4);
   expect(links).toEqual([[0], [1], [2], [3]]);
@@ -72,8 +75,9 @@ test('signals that yield crosswise are split, so that their safe stage remains p
   ]);
 });
 
-test('no yield is made that would allow a green against a foe that need not stop', () => {
-  // The phase is safe because 0 yields to 2, and 1 is red; the whole street would not yield.
+test('no yield relation is created that would allow conflicting greens without right of way', () => {
+  // The first phase is safe because link 0 yields to 2 and link 1 is red. Link 1 does not yield, so
+  // the approach as a whole cannot.
   const { groups, pairs } = grouped(light(['0 2'], ['grGG', 'Grrr', 'GGrr']));
   const ids = groups.map(({ id }) => id);
   const table = conflictsOf(pairs);
@@ -81,12 +85,12 @@ test('no yield is made that would allow a green against a foe that need not stop
   expect(table.allows(ids[1] ?? '', true, ids[2] ?? '', true)).toBe(false);
 });
 
-test('two permissive groups may be lit together when one of them yields', () => {
+test('two permissive groups may be green together if one of them yields', () => {
   const { pairs, groups } = grouped(light(['0 2', '1 3'], ['gggg']));
   expect(pairs.yields).toEqual([[groups[0]?.id, groups[1]?.id]]);
 });
 
-test('an index whose own movements cross is never lit', async () => {
+test('a link index that controls conflicting movements is never green', async () => {
   const crossing = twoLights.replace('linkIndex="3" dir="l"', 'linkIndex="5" dir="l"');
   const { district, warnings } = await importText(crossing);
   const [west] = district.intersections;
@@ -94,12 +98,12 @@ test('an index whose own movements cross is never lit', async () => {
   const lit = west?.stages.flatMap(({ green, permissive = [] }) => [...green, ...permissive]);
   expect(lit).not.toContain(dark?.id);
   expect(warnings.map(({ message }) => message)).toContain(
-    `${dark?.id} controls movements that cross; it stays red`,
+    `${dark?.id} controls conflicting movements and stays red`,
   );
   expect(checkDistrict(district)).toHaveProperty('district');
 });
 
-test('approaches are named by four points of the compass if those are distinct, else by eight', () => {
+test('approaches are named after four compass points if these are distinct, and after eight otherwise', () => {
   const named = (...bearings: number[]) => [
     ...approachNames(bearings.map((bearing, k) => ({ edge: `e${k}`, bearing }))).values(),
   ];

@@ -1,4 +1,6 @@
-/** Proves that `greenwave import` finds the signals of a map, by SUMO’s netconvert. */
+/**
+ * `greenwave import` finds the traffic signals in an OpenStreetMap file, using SUMO’s netconvert.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'greenwave-osm-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const isInstalled = hasSumo('netconvert', process.env);
-if (!isInstalled) console.log('left out: maps of OpenStreetMap, netconvert is not installed');
+if (!isInstalled) console.log('skipped the OpenStreetMap import: netconvert is not installed');
 
 const map = readFileSync(fileURLToPath(new URL('crossroads.osm', import.meta.url)), 'utf8');
 const silent = { text: () => {}, told: () => {} };
@@ -24,7 +26,7 @@ const importing = (name: string, text: string) => {
 };
 
 test.runIf(isInstalled)(
-  'a map with two signals becomes a district of two, whatever its name',
+  'a map with two signals yields two intersections, even if its file name has special characters',
   async () => {
     await importing('a, b; $(c) .osm', map);
     const { name, intersections, links } = readDistrict(join(folder, 'town.json'));
@@ -37,13 +39,13 @@ test.runIf(isInstalled)(
 
 test.runIf(isInstalled).each([
   ['no signals', map.replaceAll('traffic_signals', 'stop'), 'the map has no traffic signals'],
-  ['a document type', map.replace('<osm', '<!DOCTYPE osm>\n<osm'), 'it has a DOCTYPE'],
-  ['its end cut off', map.slice(0, 900), 'the file is cut off'],
-])('a map with %s is refused', async (_, text, reason) => {
+  ['a DOCTYPE', map.replace('<osm', '<!DOCTYPE osm>\n<osm'), 'the file has a DOCTYPE'],
+  ['truncated XML', map.slice(0, 900), 'the file is truncated'],
+])('a map with %s is rejected', async (_, text, reason) => {
   await expect(importing('wrong.osm', text)).rejects.toThrow(reason);
 });
 
-test('without netconvert the message says how to install it', async () => {
+test('if netconvert is missing, the error explains how to install it', async () => {
   const { PATH, SUMO_HOME } = process.env;
   try {
     process.env['PATH'] = folder;

@@ -1,4 +1,7 @@
-/** Programs become timetables that lamps can follow, with the cycle of their file. */
+/**
+ * Signal programs are converted to timetables that the lamps can run safely, with the original
+ * cycle length.
+ */
 import { describe, expect, test } from 'vitest';
 import type { TimesWanted } from '../../../../integrations/sumo/import/signal-times.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
@@ -6,7 +9,10 @@ import { importText, twoLights } from '../read-fixture.ts';
 
 type Phase = readonly [seconds: number, state: string, more?: string];
 
-/** The light `east`: people at signal 3 walk across the ways of signals 0 to 2. */
+/**
+ * Imports a program for the traffic light `east`, where pedestrian link 3 conflicts with links 0 to
+ * 2.
+ */
 const eastWith = async (
   list: readonly Phase[],
   wanted: TimesWanted = { asFiled: true },
@@ -21,23 +27,23 @@ const eastWith = async (
     wanted,
   );
   const east = district.intersections[1];
-  if (!east) throw new Error('the network has two lights');
+  if (!east) throw new Error('expected two traffic lights');
   const fixed = { ...district, intersections: [{ ...east, control: 'fixed' as const }] };
   expect(checkDistrict({ ...fixed, links: [], expect: 1 })).toHaveProperty('district');
   const lit = (link: number) => {
     const group = east.groups.find(({ movements = [] }) => movements.some((m) => m.link === link));
     return { ...group, greens: east.programs?.[0]?.timetable?.greens[group?.id ?? ''] };
   };
-  const said = warnings.filter(({ place }) => place === 'east program a');
+  const own = warnings.filter(({ place }) => place === 'east program a');
   return {
     timetable: east.programs?.[0]?.timetable,
     lit,
-    said: said.map(({ message }) => message),
+    messages: own.map(({ message }) => message),
   };
 };
 
 describe('the timetable of a program', () => {
-  test('has greens that end one after the other, and times in which all have red', async () => {
+  test('preserves staggered ends of green, and all-red intervals', async () => {
     const { timetable, lit } = await eastWith([
       [20, 'GGGrr'],
       [3, 'GGyrr'],
@@ -53,7 +59,7 @@ describe('the timetable of a program', () => {
     expect(lit(3).greens).toEqual([{ fromS: 36, untilS: 46 }]);
   });
 
-  test('has greens as short as the file, whose minimum they are', async () => {
+  test('preserves short greens by lowering the minimum green', async () => {
     const { lit } = await eastWith([
       [2, 'GGGrr'],
       [3, 'yyyrr'],
@@ -64,24 +70,25 @@ describe('the timetable of a program', () => {
     expect(lit(3)).toMatchObject({ minGreenS: 5 });
   });
 
-  test('but not shorter than a minimum that the file states, or the operator', async () => {
+  test('is omitted if a green is shorter than the minimum set by the file or by an option', async () => {
     const list: Phase[] = [
       [6, 'GGGrr', 'minDur="8"'],
       [3, 'yyyrr'],
       [9, 'rrrGr', 'minDur="5"'],
       [3, 'rrryr'],
     ];
-    const { timetable, lit, said } = await eastWith(list, undefined, 'actuated');
+    const { timetable, lit, messages } = await eastWith(list, undefined, 'actuated');
     expect(lit(0).minGreenS).toBe(8);
     expect(timetable).toBeUndefined();
-    expect(said).toEqual([
-      'cannot be run to the second, because N-r1 is green for 6 s, less than its minimum of 8 s; its stages are run instead',
+    expect(messages).toEqual([
+      'cannot be run with its exact timing because N-r1 is green for 6 s, less than its minimum of 8 s; ' +
+        'its stages are run instead',
     ]);
     expect((await eastWith(list, { minGreenS: 7 })).timetable).toBeUndefined();
   });
 
-  test('takes an amber that the file lacks from the red after a green, or else from the green', async () => {
-    const { timetable, lit, said } = await eastWith([
+  test('takes the time for a missing amber from the following red, or else from the green', async () => {
+    const { timetable, lit, messages } = await eastWith([
       [20, 'GGGrr'],
       [5, 'rrrrr'],
       [20, 'rrrGr'],
@@ -89,12 +96,12 @@ describe('the timetable of a program', () => {
     expect(timetable?.cycleS).toBe(45);
     expect(lit(0)).toMatchObject({ amberS: 3, greens: [{ fromS: 0, untilS: 20 }] });
     expect(lit(3)).toMatchObject({ amberS: 3, greens: [{ fromS: 25, untilS: 42 }] });
-    expect(said).toEqual([
-      'has no yellow after the green of N-r1, N-r2, W-l; the lamps show amber',
+    expect(messages).toEqual([
+      'has no yellow after the green of N-r1, N-r2, W-l; amber is inserted',
     ]);
   });
 
-  test('has a longer amber only where the operator wants none of another length', async () => {
+  test('keeps the program’s amber time unless an option overrides it', async () => {
     const list: Phase[] = [
       [20, 'GGGrr'],
       [5, 'yyyrr'],
@@ -110,7 +117,7 @@ describe('the timetable of a program', () => {
     expect(longer.timetable?.cycleS).toBe(48);
   });
 
-  test('gives people the time to walk across, and ends their green early enough', async () => {
+  test('ends a pedestrian green early enough for pedestrians to finish crossing', async () => {
     const list: Phase[] = [
       [20, 'GGGrr'],
       [3, 'yyyrr'],

@@ -1,7 +1,4 @@
-/**
- * Proves how the client handles answers, silence and the end of a connection, over a pipe that the
- * test controls.
- */
+/** Tests how the TraCI client handles responses, timeouts and disconnection, using a fake pipe. */
 import { expect, onTestFinished, test } from 'vitest';
 import { type PipeListener, TraciClient } from '../../../../integrations/sumo/traci/client.ts';
 import { get, setTrafficLight } from '../../../../integrations/sumo/traci/commands.ts';
@@ -9,7 +6,7 @@ import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/fr
 import { trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
 import { bytesOf, clock, hexOf, recorded } from './recorded-answers.ts';
 
-/** A client, and the far end of its pipe. */
+/** Creates a client, and returns it with controls for the server end of its pipe. */
 const connected = (answerMsMax?: number) => {
   const sent: string[] = [];
   const reader = new MessageReader();
@@ -33,7 +30,7 @@ const connected = (answerMsMax?: number) => {
     client,
     sent,
     answer,
-    hear: (bytes: Uint8Array) => listener?.received(bytes),
+    receive: (bytes: Uint8Array) => listener?.received(bytes),
     end: (why: string) => listener?.ended(why),
     isEnded: () => isEnded,
   };
@@ -41,7 +38,7 @@ const connected = (answerMsMax?: number) => {
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('begins with the version and then its order', async () => {
+test('the handshake requests the version and then sets the client order', async () => {
   const { client, sent, answer } = connected();
   const greeting = client.greet(3);
   expect(sent).toEqual(['0200']);
@@ -52,7 +49,7 @@ test('begins with the version and then its order', async () => {
   expect(await greeting).toEqual({ api: 20, software: 'SUMO 1.15.0' });
 });
 
-test('rejects a SUMO that is too old, and ends the connection', async () => {
+test('a SUMO version that is too old is rejected, and the connection is closed', async () => {
   const { client, answer, isEnded } = connected();
   const greeting = client.greet();
   answer('07000000000000 0a00 00000013 00000000');
@@ -60,19 +57,19 @@ test('rejects a SUMO that is too old, and ends the connection', async () => {
   expect(isEnded()).toBe(true);
 });
 
-test('matches answers to requests in order, in pieces of any size', async () => {
-  const { client, hear } = connected();
+test('responses are matched to requests in order, regardless of the chunk size', async () => {
+  const { client, receive } = connected();
   const state = client.askAll(recorded.refused.commands);
   const links = client.ask(get(trafficLight, 'controlledLinks', 'C'));
   const stream = [recorded.refused, recorded.links].flatMap(({ answer }) => [
     ...messageOf([bytesOf(answer)]),
   ]);
-  for (const byte of stream) hear(Uint8Array.of(byte));
+  for (const byte of stream) receive(Uint8Array.of(byte));
   expect(await links).toHaveLength(12);
   expect((await state)[1]).toEqual({ value: 'oooOOooooOOo' });
 });
 
-test('a rejected command fails its own request only', async () => {
+test('a rejected command fails only its own request', async () => {
   const { client, answer } = connected();
   const asked = client.askAll(recorded.refused.commands);
   answer(recorded.refused.answer);
@@ -82,7 +79,7 @@ test('a rejected command fails its own request only', async () => {
   await expect(alone).rejects.toMatchObject({ fault: 'refused' });
 });
 
-test('a step travels in one message with the commands before it', async () => {
+test('a step is sent in the same message as the preceding commands', async () => {
   const { client, sent, answer } = connected();
   const step = client.step([setTrafficLight('nobody', 'state', 'r')], 26);
   expect(sent).toEqual([
@@ -97,9 +94,9 @@ test('a step travels in one message with the commands before it', async () => {
 });
 
 test.each([
-  ['cut off', '0703000000'],
-  ['to another command', '07030000000000'],
-])('an answer that is %s ends the connection, for all requests', async (_, hex) => {
+  ['truncated', '0703000000'],
+  ['for another command', '07030000000000'],
+])('a response that is %s closes the connection and fails all requests', async (_, hex) => {
   const { client, answer, isEnded } = connected();
   const outcomes = Promise.allSettled([client.step(), client.step()]);
   answer(hex);
@@ -110,38 +107,38 @@ test.each([
   await expect(client.step()).rejects.toMatchObject({ fault: 'malformed' });
 });
 
-test('an impossible message ends the connection', async () => {
-  const { client, hear, isEnded } = connected();
+test('an invalid message length closes the connection', async () => {
+  const { client, receive, isEnded } = connected();
   const step = client.step();
-  hear(bytesOf('00000001'));
+  receive(bytesOf('00000001'));
   await expect(step).rejects.toMatchObject({ fault: 'malformed' });
   expect(isEnded()).toBe(true);
 });
 
-test('an answer without a request ends the connection', async () => {
+test('an unsolicited response closes the connection', async () => {
   const { client, answer, isEnded } = connected();
   answer(recorded.order.answer);
   expect(isEnded()).toBe(true);
   await expect(client.step()).rejects.toMatchObject({ fault: 'malformed' });
 });
 
-test('silence ends the connection, with the name of the pending command', async () => {
+test('a timeout closes the connection and reports the pending command', async () => {
   const { client, isEnded } = connected(20);
   await expect(client.step()).rejects.toMatchObject({
     fault: 'late',
-    message: 'step: no answer in 20 ms',
+    message: 'step: no response within 20 ms',
   });
   expect(isEnded()).toBe(true);
 });
 
-test('an end from outside rejects pending requests with its reason', async () => {
+test('a disconnect rejects pending requests with its reason', async () => {
   const { client, end } = connected();
   const step = client.step();
-  end('SUMO ended with code 1');
-  await expect(step).rejects.toMatchObject({ fault: 'closed', message: 'SUMO ended with code 1' });
+  end('SUMO exited with code 1');
+  await expect(step).rejects.toMatchObject({ fault: 'closed', message: 'SUMO exited with code 1' });
 });
 
-test('closing reports whether SUMO confirmed it', async () => {
+test('close reports whether SUMO acknowledged it', async () => {
   const taken = connected();
   const closing = taken.client.close();
   expect(taken.sent).toEqual(['027f']);

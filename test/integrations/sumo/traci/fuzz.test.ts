@@ -1,4 +1,4 @@
-/** Proves that the parser answers any bytes with values or with a `TraciError`. */
+/** Fuzzes the TraCI parser: any input either yields values or raises a `TraciError`. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readAnswers } from '../../../../integrations/sumo/traci/commands.ts';
@@ -6,7 +6,9 @@ import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
 import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/frames.ts';
 import { bytesOf, type Recorded, recorded } from './recorded-answers.ts';
 
-/** The same bytes in every run; a failure prints seed and path. */
+/**
+ * A fixed seed makes every run use the same inputs. A failure prints the seed and the shrink path.
+ */
 const SEED = 20_260;
 const RUNS = 3000;
 
@@ -15,7 +17,10 @@ const all: readonly (Recorded & { bytes: Uint8Array })[] = Object.values(recorde
 );
 const anyRecorded = fc.constantFrom(...all);
 
-/** Whether the bytes were read. Anything but a `TraciError` with a place fails the test. */
+/**
+ * Returns true if the bytes were parsed. Any error other than a `TraciError` with an offset fails
+ * the test.
+ */
 const isRead = (bytes: Uint8Array, { commands }: Recorded): boolean => {
   try {
     readAnswers(bytes, commands);
@@ -31,11 +36,11 @@ const isRead = (bytes: Uint8Array, { commands }: Recorded): boolean => {
 const check = (property: Parameters<typeof fc.assert>[0]) =>
   fc.assert(property, { seed: SEED, numRuns: RUNS });
 
-test('every recorded answer is read', () => {
+test('every recorded response is parsed', () => {
   expect(all.map((one) => isRead(one.bytes, one))).toEqual(all.map(() => true));
 });
 
-test('random bytes are read or rejected', () => {
+test('random bytes are either parsed or rejected', () => {
   check(
     fc.property(fc.uint8Array({ maxLength: 200 }), anyRecorded, (bytes, one) => {
       isRead(bytes, one);
@@ -43,7 +48,7 @@ test('random bytes are read or rejected', () => {
   );
 });
 
-test('a real answer with some changed bytes is read or rejected', () => {
+test('a recorded response with mutated bytes is either parsed or rejected', () => {
   const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 0x7f, 0x80, 0xff)));
   check(
     fc.property(anyRecorded, fc.array(change, { minLength: 1, maxLength: 4 }), (one, changes) => {
@@ -54,8 +59,8 @@ test('a real answer with some changed bytes is read or rejected', () => {
   );
 });
 
-test('a real answer that is cut off or continued is rejected', () => {
-  // The answer after a rejected subscription is optional.
+test('a recorded response that is truncated or has trailing bytes is rejected', () => {
+  // The response that follows a rejected subscription is optional, so truncating it can be valid.
   const whole = anyRecorded.filter(({ commands }) => commands !== recorded.refusedWatch.commands);
   check(
     fc.property(whole, fc.nat(), fc.uint8Array({ maxLength: 8 }), (one, cut, more) => {
@@ -67,7 +72,7 @@ test('a real answer that is cut off or continued is rejected', () => {
   );
 });
 
-test('a real answer with a part moved elsewhere is read or rejected', () => {
+test('a recorded response with a range copied to another offset is either parsed or rejected', () => {
   check(
     fc.property(anyRecorded, fc.nat(), fc.nat(), fc.nat(40), (one, from, to, length) => {
       const bytes = Uint8Array.from(one.bytes);
@@ -78,7 +83,7 @@ test('a real answer with a part moved elsewhere is read or rejected', () => {
   );
 });
 
-test('messages are the same, whatever pieces their stream arrives in', () => {
+test('the same messages are read regardless of how the stream is chunked', () => {
   const messages = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 });
   check(
     fc.property(messages, fc.array(fc.nat(60), { maxLength: 12 }), (sent, cuts) => {
@@ -96,7 +101,7 @@ test('messages are the same, whatever pieces their stream arrives in', () => {
   );
 });
 
-test('a random stream is split or rejected, and never stored beyond its limit', () => {
+test('a random stream is either split or rejected, and no message exceeds the size limit', () => {
   check(
     fc.property(fc.uint8Array({ maxLength: 200 }), (stream) => {
       const reader = new MessageReader(100);

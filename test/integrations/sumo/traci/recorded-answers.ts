@@ -1,6 +1,7 @@
 /**
- * Messages of SUMO 1.15 as they arrived, without their length, from a crossing `C` with a loop `a`
- * and a lane area `e2`. Some of them are not in the protocol's description.
+ * Responses recorded from SUMO 1.15, without their length prefix, for a junction `C` with an
+ * induction loop `a` and a lane area detector `e2`. Some of them are not covered by the protocol
+ * specification.
  */
 import type { Command } from '../../../../integrations/sumo/traci/commands.ts';
 import {
@@ -46,13 +47,13 @@ export const recorded = {
   },
   order: { commands: [setOrder(1)], answer: '07030000000000' },
   set: { commands: [setTrafficLight('C', 'program', 'off')], answer: '07c20000000000' },
-  // One command is rejected, and the next one is still run.
+  // SUMO rejects the first command, but still executes the second.
   refused: {
     commands: [get(trafficLight, 'state', 'nobody'), get(trafficLight, 'state', 'C')],
     answer: `2aa2ff0000002354726166666963206c6967687420276e6f626f647927206973206e6f74206b6e6f776e
       07a2000000000019b22000000001430c0000000c6f6f6f4f4f6f6f6f6f4f4f6f`,
   },
-  // The rejection of a subscription is followed by an answer with the reason as its value.
+  // A rejected subscription is followed by an extra response whose value is the reason.
   refusedWatch: {
     commands: [watch(vehicle, ['speedMps']).on('nobody')],
     answer: `41d4ff0000003a436f756c64206e6f742061646420737562736372697074696f6e2e2056656869636c65
