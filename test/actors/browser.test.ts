@@ -1,9 +1,9 @@
-/** Shows that `createNode` can run in a page. */
+/** Tests that `createNode` can be bundled for a browser. */
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
 import { expect, test } from 'vitest';
 
-test('createNode can be bundled for the browser without any module of Node', async () => {
+test('createNode can be bundled for the browser without any Node.js module', async () => {
   const warnings: string[] = [];
   const entry = fileURLToPath(new URL('../../actors/node.ts', import.meta.url));
   const built = await build({

@@ -1,4 +1,6 @@
-/** What people ordered stands in place of an input of the cabinet, for as long as the order does. */
+/**
+ * Tests that an operator override replaces a cabinet input for as long as the override is active.
+ */
 import { expect, test } from 'vitest';
 import { CabinetInputs } from '../../actors/cabinet-inputs.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -12,73 +14,73 @@ const started = () => {
     inputs.set({ input, group: 'p', active });
   const order = (...forced: readonly (readonly [string, boolean])[]) =>
     inputs.order(forced.map(([of, on]): Order => ({ intersection: 'x', order: 'input', of, on })));
-  /** What was told since the last look. */
-  const news = () => told.splice(0);
-  return { inputs, set, order, news };
+  /** Returns and clears the input changes emitted since the previous call. */
+  const takeChanges = () => told.splice(0);
+  return { inputs, set, order, takeChanges };
 };
 
-test('an input that is not forced is passed on as it is', () => {
-  const { set, order, news } = started();
+test('an input without an override is passed through unchanged', () => {
+  const { set, order, takeChanges } = started();
   order(['preempt:q', true]);
-  expect(news()).toEqual(['preempt q on']);
+  expect(takeChanges()).toEqual(['preempt q on']);
   set('preempt');
   set('preempt', false);
   set('call');
-  expect(news()).toEqual(['preempt p on', 'preempt p off', 'call p on']);
+  expect(takeChanges()).toEqual(['preempt p on', 'preempt p off', 'call p on']);
 });
 
-test('a preemption that is forced off ends, and begins again with the order’s end if it is still set', () => {
-  const { set, order, news } = started();
+test('a preemption that is forced off ends, and resumes after the override if the input is still active', () => {
+  const { set, order, takeChanges } = started();
   set('preempt');
-  news();
+  takeChanges();
   order(['preempt:p', false]);
-  expect(news()).toEqual(['preempt p off']);
+  expect(takeChanges()).toEqual(['preempt p off']);
   set('preempt', false);
   set('preempt');
-  expect(news()).toEqual([]);
+  expect(takeChanges()).toEqual([]);
   order();
-  expect(news()).toEqual(['preempt p on']);
+  expect(takeChanges()).toEqual(['preempt p on']);
 });
 
-test('a preemption that is forced on ends with the order, unless the cabinet has set it meanwhile', () => {
-  const { set, order, news } = started();
+test('a preemption that is forced on ends with the override, unless the physical input has become active', () => {
+  const { set, order, takeChanges } = started();
   order(['preempt:p', true]);
   order();
-  expect(news()).toEqual(['preempt p on', 'preempt p off']);
+  expect(takeChanges()).toEqual(['preempt p on', 'preempt p off']);
   order(['preempt:p', true]);
   set('preempt');
   order();
-  expect(news()).toEqual(['preempt p on']);
+  expect(takeChanges()).toEqual(['preempt p on']);
 });
 
-test('a button that is forced on calls again after each green, and one that is forced off never', () => {
-  const { inputs, set, order, news } = started();
+test('a push button that is forced on places a call after each green, and one that is forced off places none', () => {
+  const { inputs, set, order, takeChanges } = started();
   order(['call:p', true]);
-  expect(news()).toEqual(['call p on']);
+  expect(takeChanges()).toEqual(['call p on']);
   for (const lamp of ['red', 'green', 'green'] as const) inputs.shown({ p: lamp });
-  expect(news()).toEqual([]);
+  expect(takeChanges()).toEqual([]);
   inputs.shown({ p: 'amber' });
   inputs.shown({ p: 'red' });
-  expect(news()).toEqual(['call p on']);
+  expect(takeChanges()).toEqual(['call p on']);
   order(['call:p', false]);
   set('call');
   inputs.shown({ p: 'green' });
   inputs.shown({ p: 'red' });
-  expect(news()).toEqual([]);
+  expect(takeChanges()).toEqual([]);
   order();
   set('call');
-  expect(news()).toEqual(['call p on']);
+  expect(takeChanges()).toEqual(['call p on']);
 });
 
-test('after a new connection the cabinet’s own inputs are unknown, and the forced ones stand', () => {
-  const { inputs, set, order, news } = started();
+test('after a reconnect, the physical inputs are unknown and the forced inputs remain active', () => {
+  const { inputs, set, order, takeChanges } = started();
   set('preempt');
   order(['preempt:q', true], ['preempt:r', false]);
-  news();
+  takeChanges();
   inputs.forget();
   inputs.repeat();
-  expect(news()).toEqual(['preempt q on']);
-  // Nothing is known of an input of its own that could end.
+  expect(takeChanges()).toEqual(['preempt q on']);
+  // The physical input is unknown after the reconnect, so forcing it off emits no change.
   order(['preempt:q', true], ['preempt:p', false]);
-  expect(news()).toEqual([]);
+  expect(takeChanges()).toEqual([]);
 });

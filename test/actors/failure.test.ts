@@ -1,4 +1,4 @@
-/** Shows that a node goes to fail-safe when one of its parts fails, and reports the reason. */
+/** Tests that a node enters fail-safe and reports the reason when one of its components fails. */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { createNode } from '../../actors/node.ts';
@@ -7,8 +7,8 @@ import { ConfigError } from '../../protocol/assert.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { Town, townOf } from './town.ts';
 
-describe('a part that fails', () => {
-  test('the store: the node ends in fail-safe, reports the reason and sends nothing more', async () => {
+describe('component failures', () => {
+  test('if the store fails, the node enters fail-safe, reports the reason and sends nothing more', async () => {
     const town = new Town(1);
     const broken = {
       ...volatileStore({ id: 's', incarnation: 1 }),
@@ -29,7 +29,7 @@ describe('a part that fails', () => {
     expect(lines).toHaveLength(until);
   });
 
-  test('a store that has been given up gets no more requests', async () => {
+  test('a store receives no further requests after a reset', async () => {
     const clock = new VirtualClock();
     const asked: string[] = [];
     const store = {
@@ -45,7 +45,7 @@ describe('a part that fails', () => {
     expect(asked).toEqual(['write', 'reset']);
   });
 
-  test('the connection to the lamps: the node ends in fail-safe, and its lamps end in red by themselves', async () => {
+  test('if the lamp driver connection fails, the node enters fail-safe and closes the connection', async () => {
     const town = new Town(1);
     const closed: string[] = [];
     const { failures } = await town.open('n1', {
@@ -68,7 +68,7 @@ describe('a part that fails', () => {
     expect(closed).toEqual(['n1']);
   });
 
-  test('the wire: the node ends in fail-safe, and its port is closed', async () => {
+  test('if the transport fails, the node enters fail-safe and closes its port', async () => {
     const town = new Town(1);
     const closed: string[] = [];
     const port = {
@@ -85,7 +85,7 @@ describe('a part that fails', () => {
     expect(closed).toEqual(['n1']);
   });
 
-  test('does not prevent a clean stop', async () => {
+  test('a failed component does not prevent a clean shutdown', async () => {
     const town = new Town(1);
     const { node, failures } = await town.open('n1', {
       lamps: () => {
@@ -102,7 +102,7 @@ describe('a part that fails', () => {
   });
 });
 
-describe('a mistake of the operator', () => {
+describe('node id validation', () => {
   const options = {
     district: townOf(2),
     store: volatileStore({ id: 's', incarnation: 1 }),
@@ -112,17 +112,17 @@ describe('a mistake of the operator', () => {
     },
   };
 
-  test.each(['*', '', 'n'.repeat(65), 'n9'])('is reported before anything starts: id %j', (id) => {
+  test.each(['*', '', 'n'.repeat(65), 'n9'])('rejects the id %j before anything starts', (id) => {
     expect(() => createNode({ ...options, id })).toThrow(ConfigError);
   });
 
-  test('is not a missing intersection when the node only observes', () => {
+  test('accepts an observer whose id is not assigned to an intersection', () => {
     expect(() => createNode({ ...options, id: 'n9', isObserver: true })).not.toThrow();
   });
 });
 
-describe('a stop', () => {
-  test('says goodbye, so that the others do not have to wait for a timeout', async () => {
+describe('stopping a node', () => {
+  test('sends a goodbye message, so that peers do not have to wait for a timeout', async () => {
     const town = new Town(3);
     const places = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
     await town.walk(10_000);
@@ -142,7 +142,7 @@ describe('a stop', () => {
     expect(town.judge.verdict().unsafe).toEqual([]);
   });
 
-  test('may be requested twice', async () => {
+  test('can be requested twice', async () => {
     const town = new Town(1);
     const { node } = await town.open('n1');
     await town.walk(5000);

@@ -1,9 +1,9 @@
-/** Shows when a node may start to command its lamp driver. */
+/** Tests when a node may start sending commands to its lamp driver. */
 import { expect, test } from 'vitest';
 import { lan } from '../../protocol/district/timing.ts';
 import { Town } from './town.ts';
 
-test('a node commands no lamps before it is sure that no other node has its id', async () => {
+test('a node sends no lamp commands until it has checked that no other node uses its id', async () => {
   const town = new Town(1);
   const shownMs: number[] = [];
   const open = (drop: boolean) =>
@@ -27,7 +27,7 @@ test('a node commands no lamps before it is sure that no other node has its id',
   expect(readyMs(place)[0]).toBeGreaterThanOrEqual(listensMs);
   expect(shownMs[0]).toBeGreaterThan(listensMs);
   place.node.kill();
-  // A driver that has disconnected by then does not count as connected.
+  // A driver that disconnects before the duplicate id check ends is not reported as ready.
   const another = await open(true);
   await town.walk(20_000);
   expect(readyMs(another)).toEqual([]);
@@ -35,11 +35,11 @@ test('a node commands no lamps before it is sure that no other node has its id',
 
 test.each([
   [
-    'before it is sure does not leave the lamps, because a copy would end the control of the running node',
+    'during the duplicate id check does not release the lamps, because another node may control them',
     100,
     0,
   ],
-  ['after that leaves the lamps with their last sequence', 5_000, 1],
+  ['after the duplicate id check releases the lamps', 5_000, 1],
 ])('a node that stops %s', async (_, afterMs, leaves) => {
   const town = new Town(1);
   let left = 0;

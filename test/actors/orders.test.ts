@@ -1,10 +1,10 @@
-/** What people force reaches the lamps of a whole node, and the node tells operators of it. */
+/** Tests that an input override takes effect on a node's lamps and is reported to observers. */
 import { expect, test } from 'vitest';
 import type { HeardAs } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { Town } from './town.ts';
 
-test('a preempt input that is forced on holds its green until the order ends, and operators see both', async () => {
+test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', async () => {
   const town = new Town(1);
   const { node, lines } = await town.open('n1');
   const watcher = await town.open('watcher', { isObserver: true });

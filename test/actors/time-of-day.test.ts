@@ -1,6 +1,6 @@
 /**
- * The time of day in the district's time zone, by which plans with hours are adopted, whatever the
- * zone of the leader's host.
+ * Tests that scheduled plans follow the time of day in the district's time zone, regardless of the
+ * time zone of the leader's host.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { localTimeIn } from '../../actors/bus/clock.ts';
@@ -16,9 +16,9 @@ const MINUTE_MS = 60_000;
 const SPRING = '2026-03-29';
 const AUTUMN = '2026-10-25';
 
-describe('the time of day', () => {
+describe('the local time', () => {
   test.each(['Europe/Berlin', 'Asia/Kolkata', 'America/Los_Angeles'])(
-    'is that of a host in %s where the district names no zone',
+    'follows a host in %s if the district specifies no time zone',
     (zone) => {
       vi.stubEnv('TZ', zone);
       onTestFinished(() => void vi.unstubAllEnvs());
@@ -32,31 +32,31 @@ describe('the time of day', () => {
   test.each([
     ['UTC', '2026-12-31T23:59:59.999Z', '23:59'],
     ['Europe/Berlin', '2026-07-01T22:00:00Z', '00:00'],
-    // The day begins hours before and after midnight in UTC.
+    // Local midnight can be many hours before or after midnight UTC.
     ['Pacific/Kiritimati', '2026-07-01T10:00:00Z', '00:00'],
     ['America/Los_Angeles', '2026-07-02T06:59:00Z', '23:59'],
     ['Asia/Kolkata', '2026-07-01T18:29:00Z', '23:59'],
-    // The clocks go forward from 02:00 to 03:00.
+    // Daylight saving time starts: clocks go forward from 02:00 to 03:00.
     ['Europe/Berlin', `${SPRING}T00:59:00Z`, '01:59'],
     ['Europe/Berlin', `${SPRING}T01:00:00Z`, '03:00'],
-    // They go back from 03:00 to 02:00.
+    // Daylight saving time ends: clocks go back from 03:00 to 02:00.
     ['Europe/Berlin', `${AUTUMN}T00:59:00Z`, '02:59'],
     ['Europe/Berlin', `${AUTUMN}T01:00:00Z`, '02:00'],
-    // Here by half an hour, from 02:00 to 01:30.
+    // On Lord Howe Island, clocks go back by only half an hour, from 02:00 to 01:30.
     ['Australia/Lord_Howe', '2026-04-04T15:00:00Z', '01:30'],
-  ])('is in %s, at %s, %s', (timeZone, instant, expected) => {
+  ])('in %s at %s is %s', (timeZone, instant, expected) => {
     const { minute } = localTimeIn(timeZone)(Date.parse(instant));
     const parts = [Math.floor(minute / 60), minute % 60];
     expect(parts.map((part) => `${part}`.padStart(2, '0')).join(':')).toBe(expected);
   });
 
-  test('is the host’s without a time zone', () => {
+  test('equals the host’s time if no time zone is given', () => {
     const now = new Date(`${SPRING}T12:34:56Z`);
     const { minute } = localTimeIn()(now.getTime());
     expect(minute).toBe(now.getHours() * 60 + now.getMinutes());
   });
 
-  test('has the date there', () => {
+  test('includes the date in the given time zone', () => {
     const instant = Date.parse('2026-12-31T11:00:00Z');
     expect(localTimeIn('Pacific/Kiritimati')(instant).date).toBe('2027-01-01');
     expect(localTimeIn('America/Los_Angeles')(instant).date).toBe('2026-12-31');
@@ -75,7 +75,10 @@ const planOf = (id: string, splitS: number): Plan => ({
   ],
 });
 
-/** The plans that a node of Berlin adopts from an instant on, each with the minute of that. */
+/**
+ * Runs a node in the Berlin time zone from `instant`, and returns each adopted plan with the minute
+ * of its adoption.
+ */
 const adoptedFrom = async (
   instant: string,
   minutes: number,
@@ -101,19 +104,19 @@ const adoptedFrom = async (
   });
   node.start();
   await settle();
-  // The store writes through promises.
+  // The store writes asynchronously, so let promises resolve after each step.
   while (clock.step(minutes * MINUTE_MS)) await undefined;
   node.kill();
   return adopted;
 };
 
-describe('a plan with hours is adopted by the clock of the district’s time zone', () => {
-  test('twice in the night in which its hour comes twice', async () => {
+describe('a scheduled plan in the district’s time zone', () => {
+  test('is adopted twice if a clock change repeats its hour', async () => {
     const adopted = await adoptedFrom(`${AUTUMN}T00:03:00Z`, 65, { from: '02:00', to: '02:05' });
     expect(adopted).toEqual(['night 0', 'day 2', 'night 57', 'day 62']);
   });
 
-  test('late in the night in which the hour of its beginning is missing', async () => {
+  test('is adopted late if a clock change skips its start time', async () => {
     const adopted = await adoptedFrom(`${SPRING}T00:58:00Z`, 5, { from: '02:30', to: '04:00' });
     expect(adopted).toEqual(['day 0', 'night 2']);
   });

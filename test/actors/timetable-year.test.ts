@@ -1,7 +1,7 @@
 /**
- * A year of a week's timetable with holidays, exceptions and two changes of clocks: at every minute
- * the leader has adopted the plan that a calendar on a wall asks for. That calendar shares no code
- * with the product.
+ * Simulates one year of a weekly timetable with holidays, exceptions and both clock changes. At
+ * every minute, the leader's plan must match a reference calendar that shares no code with the
+ * product.
  *
  * @module-tag long
  */
@@ -58,7 +58,10 @@ const filed = [
   plan('market', { from: '05:00', to: '15:00', days: ['2026-12-24', '10-03'] }),
 ];
 
-/** By the text that the zone's wall shows, such as `2026-03-29 03:00:00`. */
+/**
+ * Reference calendar: derives the expected plan from the formatted local time, such as `2026-03-29
+ * 03:00:00`.
+ */
 const wantedAt = (() => {
   const zone = 'Europe/Berlin';
   const wall = new Intl.DateTimeFormat('sv-SE', {
@@ -94,7 +97,7 @@ const wantedAt = (() => {
   };
 })();
 
-test('the right plan is in force at every minute of a year', () => {
+test('the correct plan is active at every minute of a year', () => {
   const play = new Play(coordinationMachine, { id: 'n1', timing: lan(), filed });
   const localTime = localTimeIn('Europe/Berlin');
   let nowMs = Date.parse('2025-12-31T23:00:00Z');

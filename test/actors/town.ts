@@ -1,6 +1,6 @@
 /**
- * A small town in memory: real nodes on a virtual clock, each with a lamp driver, and a network
- * with adjustable faults.
+ * An in-memory test district: real nodes on a virtual clock, each with a lamp driver, connected by
+ * a network with configurable faults.
  */
 
 import type { OpenLamps } from '../../actors/lamps.ts';
@@ -51,7 +51,7 @@ export const townOf = (count: number): District => {
   return checked.district;
 };
 
-/** One node with what it did. */
+/** A running node with its journal lines and reported failures. */
 export interface Place {
   readonly id: string;
   readonly node: GreenwaveNode;
@@ -83,7 +83,7 @@ export class Town {
     this.judge = createJudge(this.district.intersections);
   }
 
-  /** Creates the node `id` and starts it. It advances with the town's clock. */
+  /** Creates and starts the node `id` on the district's virtual clock. */
   async open(id: string, options: PlaceOptions = {}): Promise<Place> {
     const { incarnation = 1, isObserver = false, hasContents = false, inspector } = options;
     const lines: JournalLine[] = [];
@@ -121,18 +121,18 @@ export class Town {
   }
 
   cabinet(intersection: Intersection) {
-    const hearers = new Set<() => void>();
+    const listeners = new Set<() => void>();
     const driver = createDriver({
       intersection,
       clock: this.clock,
       latch: memoryLatch(),
       show: (lamps, t) => {
         this.judge.see({ t, intersection: intersection.id, lamps });
-        for (const hear of hearers) hear();
+        for (const hear of listeners) hear();
       },
       report: () => {},
     });
-    return { driver, hearers };
+    return { driver, listeners };
   }
 
   #lampsAt(id: string): OpenLamps {
@@ -140,9 +140,9 @@ export class Town {
       const intersection = intersectionOf(this.district, id) as Intersection;
       const cabinet = this.#cabinets.get(id) ?? this.cabinet(intersection);
       this.#cabinets.set(id, cabinet);
-      const { driver, hearers } = cabinet;
+      const { driver, listeners } = cabinet;
       const hear = () => handlers.shown(driver.lamps());
-      hearers.add(hear);
+      listeners.add(hear);
       let counter = 0;
       this.clock.setTimeout(() => {
         handlers.ready({ boundMs: 0 });
@@ -155,7 +155,7 @@ export class Town {
           if (refused !== undefined) handlers.refused(refused);
         },
         leave: () => driver.leave(who.node, who.incarnation),
-        close: () => void hearers.delete(hear),
+        close: () => void listeners.delete(hear),
       };
     };
   }

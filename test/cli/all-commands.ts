@@ -1,4 +1,4 @@
-/** All commands with their options, which the program loads one by one. */
+/** Loads all CLI commands with their options. The CLI itself loads each command on demand. */
 import { loadCommands } from '../../cli/commands.ts';
 
 export const commandGroups = await loadCommands();

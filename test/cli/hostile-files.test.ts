@@ -1,6 +1,6 @@
 /**
- * Malicious district files and journals are rejected with the place of each problem, and cannot
- * change prototypes.
+ * Tests that malicious district files are rejected with the location of each problem, and that
+ * neither district files nor journals can pollute prototypes.
  */
 import {
   mkdirSync,
@@ -34,7 +34,7 @@ const refusal = (file: string): string => {
     expect(error).toBeInstanceOf(OperatorError);
     return (error as Error).message;
   }
-  throw new Error('it was read');
+  throw new Error('the file was accepted');
 };
 
 const group = (id: string) =>
@@ -57,33 +57,30 @@ test('the unmodified file is valid', () => {
 
 describe('a name that', () => {
   test.each([
-    ['leads to the folder above', '..'],
-    ['leads to its own folder', '.'],
-    ['leads elsewhere', '../../etc/cron.d'],
-    ['leads elsewhere on another system', '..\\\\..\\\\etc'],
-    ['ends a path', 'a\u0000.json'],
-    ['is a prototype', '__proto__'],
-  ])(
-    '%s is rejected in the id of an intersection, a node and a group, with its place',
-    (_, name) => {
-      expect(refusal(district({ id: name }))).toMatch(
-        /town\.json:1:\d+ intersections\[0\]\.id: must/,
-      );
-      expect(refusal(district({ node: name }))).toMatch(/:1:\d+ intersections\[0\]\.node: must/);
-      expect(refusal(district({ a: name }))).toMatch(
-        /:1:\d+ intersections\[0\]\.groups\[0\]\.id: must/,
-      );
-    },
-  );
+    ['refers to the parent directory', '..'],
+    ['refers to the current directory', '.'],
+    ['contains a path traversal', '../../etc/cron.d'],
+    ['contains a Windows path traversal', '..\\\\..\\\\etc'],
+    ['contains a null byte', 'a\u0000.json'],
+    ['is __proto__', '__proto__'],
+  ])('%s is rejected as an intersection, node or signal group id, with its location', (_, name) => {
+    expect(refusal(district({ id: name }))).toMatch(
+      /town\.json:1:\d+ intersections\[0\]\.id: must/,
+    );
+    expect(refusal(district({ node: name }))).toMatch(/:1:\d+ intersections\[0\]\.node: must/);
+    expect(refusal(district({ a: name }))).toMatch(
+      /:1:\d+ intersections\[0\]\.groups\[0\]\.id: must/,
+    );
+  });
 
-  test('the name of a member of every object is an ordinary name', () => {
+  test('is a property of Object.prototype is accepted', () => {
     const { intersections } = readDistrict(district({ id: 'constructor', a: 'toString' }));
     expect(intersections[0]?.id).toBe('constructor');
   });
 });
 
 test.each(['__proto__', 'constructor', 'prototype'])(
-  'an unknown key %s is reported, and changes no other object',
+  'the unknown key %s is reported and does not pollute prototypes',
   (key) => {
     const more = `"${key}":{"polluted":1,"prototype":{"polluted":1}},`;
     expect(refusal(district({ more }))).toContain(`intersections[0].${key}: unknown key`);
@@ -112,18 +109,20 @@ test.each([
   expect(problems[0]).toEqual(cause);
 });
 
-test('a path that is no file, and a file that is far too long, are rejected for that reason', () => {
-  expect(refusal(join(folder, 'none.json'))).toMatch(/^there is no file .*none\.json$/);
-  expect(refusal(folder)).toMatch(/is a folder, not a file$/);
+test('a path that is not a readable file, or a file that is too large, is rejected with the reason', () => {
+  expect(refusal(join(folder, 'none.json'))).toMatch(/^.*none\.json does not exist$/);
+  expect(refusal(folder)).toMatch(/is a directory, not a file$/);
   const long = district({});
   truncateSync(long, 65 * 1024 * 1024);
-  expect(refusal(long)).toMatch(/has 68157440 bytes; no district file is that long/);
+  expect(refusal(long)).toMatch(/is too large for a district file \(68157440 bytes\)/);
   mkdirSync(join(folder, 'ring'));
   symlinkSync(join(folder, 'ring', 'a'), join(folder, 'ring', 'a'));
-  expect(refusal(join(folder, 'ring', 'a'))).toMatch(/cannot be read: its links lead in a circle$/);
+  expect(refusal(join(folder, 'ring', 'a'))).toMatch(
+    /cannot be read: too many levels of symbolic links$/,
+  );
 });
 
-test('a journal with names of prototype members changes no other object', () => {
+test('a journal that uses __proto__ as a name does not pollute prototypes', () => {
   const name = '__proto__';
   const common = { t: 1, node: name };
   const lamps = JSON.parse('{"__proto__":"green","polluted":"green"}');

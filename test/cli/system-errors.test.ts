@@ -1,4 +1,7 @@
-/** Errors of the host with files, folders and ports, as text for operators. */
+/**
+ * Tests the operator messages for JSON syntax errors and for system errors on files, directories
+ * and ports.
+ */
 import {
   existsSync,
   mkdirSync,
@@ -35,58 +38,61 @@ const thrownBy = (act: () => void): unknown => {
 test.each([
   ['{"name": }', '1:10', 'a value is missing before "}"'],
   ['{"name" "a"}', '1:9', 'a colon is missing'],
-  ['{name: 1}', '1:2', 'text must be in double quotes'],
+  ['{name: 1}', '1:2', 'strings must be in double quotes'],
   ['{"a": [1', '1:9', '"]" is missing before the end of the file'],
-  ['{}\n{}', '2:1', 'something follows after the end'],
-  ['{} /* town', '1:4', 'the comment has no end'],
-  ['{\r\n“name”: 1}', '2:1', 'the quotes are typographic; use "'],
+  ['{}\n{}', '2:1', 'unexpected text after the end of the JSON value'],
+  ['{} /* town', '1:4', 'unterminated comment'],
+  ['{\r\n“name”: 1}', '2:1', 'typographic quotes are not allowed; use "'],
   [
     '```json\n{}\n```',
     '1:1',
-    'the lines that begin with ``` are marks of the text from which this was copied; remove them',
+    'the file contains Markdown code fences; remove the lines that begin with ```',
   ],
-  ["{'name': 1}", '1:2', 'text must be in double quotes, not in single ones'],
-  ['{"a":\u00a01}', '1:6', 'there is a space of another kind; type it anew'],
-  ['{"a": 1,5}', '1:9', 'numbers have a decimal point, not a comma'],
-])('%j is reported with its place and one reason', (text, place, reason) => {
+  ["{'name': 1}", '1:2', 'strings must be in double quotes, not single quotes'],
+  ['{"a":\u00a01}', '1:6', 'non-ASCII whitespace character; replace it with a normal space'],
+  ['{"a": 1,5}', '1:9', 'numbers must use a decimal point, not a comma'],
+])('%j is reported with its location and a single reason', (text, place, reason) => {
   const file = join(folder, 'town.json');
   writeFileSync(file, text);
   const message = `${file}:${place} is not valid JSON: ${reason}`;
   expect(thrownBy(() => readDistrict(file))).toMatchObject({ message });
 });
 
-test('a folder that cannot be created is named with the cause', () => {
+test('a directory that cannot be created is reported with its path and the cause', () => {
   const file = join(folder, 'file');
   writeFileSync(file, '');
   const error = thrownBy(() => makeFolder(join(file, 'within')));
   expect(placeFailure(error)).toBe(
-    `${join(file, 'within')} cannot be written: a part of the path is no folder`,
+    `${join(file, 'within')} cannot be written: a component of the path is not a directory`,
   );
 });
 
-test('a folder is created with its parents, and an existing one is left alone', () => {
+test('a directory is created with its parents, and an existing directory is not an error', () => {
   makeFolder(join(folder, 'a', 'b'));
   makeFolder(join(folder, 'a', 'b'));
   expect(thrownBy(() => mkdirSync(join(folder, 'a', 'b')))).toMatchObject({ code: 'EEXIST' });
 });
 
-test.runIf(process.platform === 'linux')('where no folder can exist, the attempt ends', () => {
-  expect(placeFailure(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
-    '/proc/nope cannot be written: there is no such folder',
-  );
-});
+test.runIf(process.platform === 'linux')(
+  'creating a directory under /proc fails instead of looping',
+  () => {
+    expect(placeFailure(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
+      '/proc/nope cannot be written: no such directory',
+    );
+  },
+);
 
-test('a folder for emergencies is made in advance, or its trouble is known', () => {
+test('a directory for crash reports or latches is created in advance, or the error is returned', () => {
   const reports = join(folder, 'state', 'crashes');
   expect(folderTrouble(reports, 0o700)).toBeUndefined();
   expect(statSync(reports).mode & 0o777).toBe(0o700);
   writeFileSync(join(reports, 'file'), '');
   expect(folderTrouble(join(reports, 'file', 'latch'))).toMatch(
-    /latch cannot be written: a part of the path is no folder$/,
+    /latch cannot be written: a component of the path is not a directory$/,
   );
 });
 
-test('whether a file can be written is found out without a trace', () => {
+test('checking that a file is writable neither creates nor modifies it', () => {
   const file = join(folder, 'result.json');
   assertWritableFile(file);
   expect(existsSync(file)).toBe(false);
@@ -94,20 +100,20 @@ test('whether a file can be written is found out without a trace', () => {
   assertWritableFile(file);
   expect(readFileSync(file, 'utf8')).toBe('former result');
   expect(placeFailure(thrownBy(() => assertWritableFile(folder)))).toBe(
-    `${folder} cannot be written: it is a folder`,
+    `${folder} cannot be written: it is a directory`,
   );
 });
 
-test('a port in use is named', async () => {
+test('a port that is in use is reported with its number', async () => {
   const first = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => first.once('listening', resolve));
   const { port } = first.address() as { port: number };
   const second = createServer().listen(port, '127.0.0.1');
   const error = await new Promise((resolve) => second.once('error', resolve));
   first.close();
-  expect(placeFailure(error)).toBe(`port ${port} is taken; name another`);
+  expect(placeFailure(error)).toBe(`port ${port} is already in use; choose another port`);
 });
 
-test('an error of the program itself is no mistake of the operator', () => {
+test('a programming error is not reported as an operator error', () => {
   expect(placeFailure(new TypeError('x is undefined'))).toBeUndefined();
 });

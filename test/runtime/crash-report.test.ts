@@ -1,4 +1,4 @@
-/** Crash reports: their content, who may read them, and that they never fill a disk. */
+/** Tests the contents, file permissions and size limits of crash reports. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ const crash = (more: Partial<Crash> = {}): Crash => ({
 
 const read = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
 
-test('a report says what was thrown, when, where, and what happened before', async () => {
+test('a report contains the error, the time, the process details and the preceding journal lines', async () => {
   const inner = join(folder, 'deep', 'crashes');
   const path = await writeReport(inner, crash());
   expect(read(path)).toEqual({
@@ -52,14 +52,14 @@ test('a report says what was thrown, when, where, and what happened before', asy
 });
 
 test.each<[unknown, object]>([
-  ['a word', { name: 'string', message: 'a word' }],
+  ['a string', { name: 'string', message: 'a string' }],
   [undefined, { name: 'undefined', message: 'undefined' }],
   [new TypeError('wrong'), { name: 'TypeError', message: 'wrong' }],
-])('anything may be thrown: %s', async (error, told) => {
+])('any thrown value is reported: %s', async (error, told) => {
   expect(read(await writeReport(folder, crash({ error }))).error).toMatchObject(told);
 });
 
-test('only the newest reports are kept, and other files stay', async () => {
+test('only the newest reports are retained, and other files are not deleted', async () => {
   writeFileSync(join(folder, 'notes.json'), '{}');
   for (let k = 0; k < REPORTS_MAX + 5; k += 1) {
     await writeReport(folder, crash({ atMs: 1e12 + k * 1000 }));
@@ -71,7 +71,7 @@ test('only the newest reports are kept, and other files stay', async () => {
   expect(readdirSync(folder)).toContain('notes.json');
 });
 
-test('a report keeps the last two hundred lines of the journal, and at most a million characters', () => {
+test('a report contains the last 200 journal lines, up to a million characters', () => {
   const lines = new LastLines();
   for (let t = 0; t < 1_000; t += 1) lines.keep(line(t));
   expect(lines.last().map(({ t }) => t)).toEqual(Array.from({ length: 200 }, (_, k) => 800 + k));
@@ -79,7 +79,7 @@ test('a report keeps the last two hundred lines of the journal, and at most a mi
   expect(lines.last().map(({ t }) => t)).toEqual(Array.from({ length: 11 }, (_, k) => 189 + k));
 });
 
-test('the version is that of the package', () => {
+test('the version matches package.json', () => {
   const file = new URL('../../package.json', import.meta.url);
   expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(VERSION);
 });

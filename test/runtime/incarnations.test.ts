@@ -1,6 +1,6 @@
 /**
- * Incarnations of a node, one after another in one process, after its lamp driver has seen a later
- * one.
+ * Tests that a node restarts in the same process with a higher incarnation when its lamp driver has
+ * seen a newer one.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,40 +15,40 @@ import { Town } from '../actors/town.ts';
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'greenwave-lives-'));
+  folder = mkdtempSync(join(tmpdir(), 'greenwave-incarnations-'));
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** An incarnation that began an hour from now: the clock was set back since. */
+/** An incarnation one hour in the future, as if the clock had been set back since it started. */
 const FORMER = Date.now() + 3_600_000;
 
-/** Runs a node whose lamp driver has seen its incarnation `known()`. */
+/** Starts a node whose lamp driver has already seen the incarnation that `known` returns. */
 const begun = async (data: string | undefined, known: () => number) => {
   const town = new Town(1);
   const stores: Store[] = [];
-  const told: string[] = [];
+  const reports: string[] = [];
   const lamps: OpenLamps = (who, { ready, outlived }) => {
     const by = known();
     const enter = () => (by >= who.incarnation ? outlived(by) : ready({ boundMs: 0 }));
     town.clock.setTimeout(enter, 1);
     return { show: () => {}, leave: () => {}, close: () => {} };
   };
-  const open = storesIn(data, (message) => told.push(message));
+  const open = storesIn(data, (message) => reports.push(message));
   const stop = live(await open(), {
     open,
-    failed: (error) => told.push(String(error)),
+    failed: (error) => reports.push(String(error)),
     create: (store, next) => {
       stores.push(store);
       const { district, clock } = town;
       const transport = town.network.transport('n1');
       const node = createNode({ id: 'n1', district, transport, store, lamps, clock, ...next });
       node.watch((event) => {
-        if (event.type === 'membership.duplicate') told.push(event.reason);
+        if (event.type === 'membership.duplicate') reports.push(event.reason);
       });
       return node;
     },
   });
-  /** Lets virtual time pass, and completes disk writes. */
+  /** Advances virtual time, and lets disk writes complete, until the assertion passes. */
   const until = (holds: () => void) =>
     vi.waitFor(() => {
       town.run(100);
@@ -62,56 +62,56 @@ const begun = async (data: string | undefined, known: () => number) => {
     });
     await until(() => expect(isOver).toBe(true));
   };
-  return { town, stores, told, until, end };
+  return { town, stores, reports, until, end };
 };
 
-test('a node with a store continues with it, durably, in a later incarnation', async () => {
-  const { stores, told, until, end } = await begun(folder, () => FORMER);
+test('a node with a store keeps the store and persists the higher incarnation', async () => {
+  const { stores, reports, until, end } = await begun(folder, () => FORMER);
   await until(() => expect(stores).toHaveLength(2));
   const [first, second] = stores as [Store, Store];
   expect(first.incarnation).toBeLessThan(FORMER);
   expect(second.incarnation).toBeGreaterThan(FORMER);
   expect(second.id).toBe(first.id);
   await end();
-  expect(told).toEqual([]);
+  expect(reports).toEqual([]);
   const third = await storesIn(folder, expect.fail)();
-  // The clock is an hour behind, so only the store can know the second one.
+  // The wall clock is an hour behind, so only the store can supply the second incarnation.
   expect(third.incarnation).toBeGreaterThan(second.incarnation);
   await third.close();
 });
 
-test('a node without a store starts empty, in a later incarnation', async () => {
-  const { stores, told, until, end } = await begun(undefined, () => FORMER);
+test('a node without a store restarts with empty state and a higher incarnation', async () => {
+  const { stores, reports, until, end } = await begun(undefined, () => FORMER);
   await until(() => expect(stores).toHaveLength(2));
   const [first, second] = stores as [Store, Store];
   expect(second.incarnation).toBeGreaterThan(FORMER);
   expect(second.id).not.toBe(first.id);
   await end();
-  expect(told).toEqual([]);
+  expect(reports).toEqual([]);
 });
 
-test('a node that is superseded again and again starts three incarnations, then takes itself for a duplicate', async () => {
+test('a node that is repeatedly superseded restarts three times, then reports a duplicate id', async () => {
   let known = FORMER;
-  const { stores, told, until, end } = await begun(undefined, () => {
+  const { stores, reports, until, end } = await begun(undefined, () => {
     known += 2 ** 21;
     return known;
   });
-  await until(() => expect(told).toHaveLength(1));
+  await until(() => expect(reports).toHaveLength(1));
   expect(stores).toHaveLength(4);
-  expect(told).toEqual([expect.stringContaining('goes on to begin later lives')]);
+  expect(reports).toEqual([expect.stringContaining('keeps raising the incarnation')]);
   await end();
 });
 
 test('a failure to start the next incarnation is reported', async () => {
   const taken = await storesIn(folder, expect.fail)();
-  const told: unknown[] = [];
+  const reports: unknown[] = [];
   const town = new Town(1);
-  // Another process opens the folder in between.
+  // Simulate another process that locks the store between two incarnations.
   live(
     { ...taken, close: async () => {} },
     {
       open: storesIn(folder, expect.fail),
-      failed: (error) => told.push(error),
+      failed: (error) => reports.push(error),
       create: (store, next) => {
         const { district, clock } = town;
         const lamps: OpenLamps = (_, { outlived }) => {
@@ -125,7 +125,7 @@ test('a failure to start the next incarnation is reported', async () => {
   );
   await vi.waitFor(() => {
     town.run(100);
-    expect(told).toEqual([expect.any(OperatorError)]);
+    expect(reports).toEqual([expect.any(OperatorError)]);
   }, 10_000);
   await taken.close();
 });

@@ -1,6 +1,6 @@
 /**
- * A node's connection to its lamps: how precisely the driver's clock is known, and what the node
- * learns of it.
+ * Tests a node's connection to its lamp driver: the error bound of the driver's clock, incarnation
+ * fencing and rejections.
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -12,9 +12,9 @@ import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
 
 interface Bench {
-  /** An incarnation that the driver has seen before, and whether it left. */
+  /** An incarnation that the driver has already seen, and whether it has left. */
   readonly former?: { readonly incarnation: number; readonly hasLeft?: boolean };
-  /** By how much the node's clock advances at each reading, until the node is told something. */
+  /** Amount by which the node's clock advances on each read, until the first event is reported. */
   readonly slowMs?: number;
 }
 
@@ -38,11 +38,11 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
     driver?.accept({ incarnation, counter: 5, timelines, notAfterMs: 1e15 });
     if (hasLeft) driver?.leave('n1', incarnation);
   }
-  const told: string[] = [];
+  const events: string[] = [];
   const bounds: number[] = [];
   let aheadMs = 0;
   const now = () => {
-    if (told.length === 0) aheadMs += slowMs;
+    if (events.length === 0) aheadMs += slowMs;
     return hostClock.now() + aheadMs;
   };
   const who = { node: 'n1', intersection: 'crossing', incarnation: 1, digest: '' };
@@ -50,16 +50,16 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
     { ...who, digest: digestOf(quickCrossing()) },
     {
       ready: ({ boundMs }) => {
-        // The number of reports depends on how busy this host is.
-        if (!told.includes('ready')) told.push('ready');
+        // The number of `ready` reports depends on the load of the host, so record only the first.
+        if (!events.includes('ready')) events.push('ready');
         bounds.push(boundMs);
       },
       input: () => {},
-      lost: (reason) => told.push(reason),
+      lost: (reason) => events.push(reason),
       shown: () => {},
-      refused: (reason) => told.push(reason),
-      accepted: (ticket) => told.push(`accepted ${ticket}`),
-      outlived: (by) => told.push(`outlived by ${by}`),
+      refused: (reason) => events.push(reason),
+      accepted: (ticket) => events.push(`accepted ${ticket}`),
+      outlived: (by) => events.push(`outlived by ${by}`),
     },
   );
   onTestFinished(async () => {
@@ -67,10 +67,10 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
     for (const driver of cabinet.drivers.values()) driver.end(() => {});
     await cabinet.close();
   });
-  await vi.waitFor(() => expect(told).not.toEqual([]), 4_000);
+  await vi.waitFor(() => expect(events).not.toEqual([]), 4_000);
   const red = () => [{ lamp: 'red' as const, untilMs: now() + 1_000 }];
   return {
-    told,
+    events,
     bounds,
     cabinet,
     port,
@@ -78,88 +78,88 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
       const timelines = { north: red(), south: red(), left: red(), east: red() };
       port.show({ timelines, notAfterMs: now() + 1_000, ...more });
     },
-    /** For this long the node learns nothing of the driver's clock. */
+    /** Advances the node's clock by `ms` without a new measurement of the driver's clock. */
     age: (ms: number) => {
       aheadMs += ms;
     },
   };
 };
 
-test('a node is told how precisely its driver’s clock is known, with room for busy hours', async () => {
-  const { told, bounds, show } = await bench();
+test('a node receives the error bound of its driver’s clock, including a margin for load', async () => {
+  const { events, bounds, show } = await bench();
   expect(bounds[0]).toBeGreaterThanOrEqual(10);
   expect(bounds[0]).toBeLessThan(200);
   show();
-  expect(told).toEqual(['ready']);
+  expect(events).toEqual(['ready']);
 });
 
-test('a plan that needs a more precise clock is not sent, and the node is told', async () => {
-  const { told, bounds, show, age } = await bench();
+test('a sequence that requires a tighter clock bound is not sent, and the node receives the current bound', async () => {
+  const { events, bounds, show, age } = await bench();
   age(2_000_000);
   show({ boundMs: 200, ticket: 1 });
   expect(bounds.at(-1)).toBeGreaterThan(200);
-  expect(told).toEqual(['ready']);
+  expect(events).toEqual(['ready']);
 });
 
-test('a plan that needs no precision is always sent', async () => {
-  const { told, show } = await bench();
+test('a sequence that requires no clock bound is always sent', async () => {
+  const { events, show } = await bench();
   show({ boundMs: 0, ticket: 1 });
   show({ ticket: 2 });
-  await vi.waitFor(() => expect(told).toEqual(['ready', 'accepted 2']), 4_000);
+  await vi.waitFor(() => expect(events).toEqual(['ready', 'accepted 2']), 4_000);
 });
 
-test('a node that connected on a busy host is told when its driver’s clock is known better', async () => {
-  const { told, bounds } = await bench({ slowMs: 600 });
+test('a node that connected on a busy host is notified when the clock bound improves', async () => {
+  const { events, bounds } = await bench({ slowMs: 600 });
   expect(bounds[0]).toBeGreaterThan(300);
   await vi.waitFor(() => expect(bounds.at(-1)).toBeLessThan(200), 4_000);
-  expect(new Set(told)).toEqual(new Set(['ready']));
+  expect(new Set(events)).toEqual(new Set(['ready']));
 });
 
 test.each([
-  ['a later life', { incarnation: 7 }],
-  ['this very number', { incarnation: 1 }],
-  ['a later life, which has left', { incarnation: 7, hasLeft: true }],
+  ['a newer incarnation', { incarnation: 7 }],
+  ['the same incarnation', { incarnation: 1 }],
+  ['a newer incarnation that has left', { incarnation: 7, hasLeft: true }],
 ])(
-  'a node whose driver has seen %s is told so, and its intersection counts as unserved',
+  'a node whose driver has seen %s is reported as superseded and never becomes ready',
   async (_, former) => {
-    const { told, bounds } = await bench({ former });
+    const { events, bounds } = await bench({ former });
     const { incarnation } = former;
-    await vi.waitFor(() => expect(told).toHaveLength(2), 4_000);
-    expect(told).toEqual([
-      `the lamp driver heeds a later life of n1 (${incarnation})`,
+    await vi.waitFor(() => expect(events).toHaveLength(2), 4_000);
+    expect(events).toEqual([
+      `the lamp driver has accepted a newer incarnation of n1 (${incarnation})`,
       `outlived by ${incarnation}`,
     ]);
     expect(bounds).toEqual([]);
   },
 );
 
-test('a node whose driver has seen an earlier incarnation connects as usual', async () => {
-  const { told } = await bench({ former: { incarnation: 0 } });
-  expect(told).toEqual(['ready']);
+test('a node whose driver has seen an older incarnation connects normally', async () => {
+  const { events } = await bench({ former: { incarnation: 0 } });
+  expect(events).toEqual(['ready']);
 });
 
-test('a node that is superseded by a later incarnation while it commands is told so', async () => {
-  const { told, show, cabinet } = await bench();
+test('a connected node is notified when a newer incarnation supersedes it', async () => {
+  const { events, show, cabinet } = await bench();
   const red = [{ lamp: 'red' as const, untilMs: hostClock.now() + 1_000 }];
   const timelines = { north: red, south: red, left: red, east: red };
   const command = { incarnation: 2, counter: 1, timelines, notAfterMs: 1e15 };
   expect(cabinet.drivers.get('crossing')?.accept(command)).toEqual({});
   show();
-  await vi.waitFor(() => expect(told).toContain('outlived by 2'), 4_000);
+  await vi.waitFor(() => expect(events).toContain('outlived by 2'), 4_000);
 });
 
-test('a node that has left is not superseded by its own farewell', async () => {
-  const { told, show, port } = await bench();
+test('a node that has left is not reported as superseded by its own leave command', async () => {
+  const { events, show, port } = await bench();
   show();
   port.leave();
   show();
-  await vi.waitFor(() => expect(told).toContain('the lamp driver is not connected'), 4_000);
-  expect(told.filter((word) => word.startsWith('outlived'))).toEqual([]);
+  await vi.waitFor(() => expect(events).toContain('the lamp driver is not connected'), 4_000);
+  expect(events.filter((word) => word.startsWith('outlived'))).toEqual([]);
 });
 
-test('a driver that comes later, with another description, is told from one that is not there', async () => {
+test('a driver that starts later with a different description is distinguished from an absent driver', async () => {
   const path = join(temporaryFolder(), 's');
-  const told: string[] = [];
+  const events: string[] = [];
   const codes: unknown[] = [];
   const silent = { ready: () => {}, input: () => {}, shown: () => {}, accepted: () => {} };
   const port = lampsAt({ door: { path } })(
@@ -169,24 +169,24 @@ test('a driver that comes later, with another description, is told from one that
       refused: () => {},
       outlived: () => {},
       lost: (reason, code) => {
-        told.push(reason);
+        events.push(reason);
         codes.push(code);
       },
     },
   );
-  await vi.waitFor(() => expect(told).toHaveLength(1), 4_000);
+  await vi.waitFor(() => expect(events).toHaveLength(1), 4_000);
   const cabinet = await openCabinet({ path }, openOptions);
   onTestFinished(async () => {
     port.close();
     for (const driver of cabinet.drivers.values()) driver.end(() => {});
     await cabinet.close();
   });
-  await vi.waitFor(() => expect(told).toHaveLength(2), 8_000);
-  expect(told[1]).toBe('the lamp driver guards another description of the intersection');
+  await vi.waitFor(() => expect(events).toHaveLength(2), 8_000);
+  expect(events[1]).toBe('the lamp driver has a different description of the intersection');
   expect(codes).toEqual([undefined, 'descriptionMismatch']);
 });
 
-test('a latched driver refuses with the prefix that release 0.1 matches, and the port adds the code', async () => {
+test('a latched driver rejects commands with the prefix that release 0.1 matches, and the client adds the code', async () => {
   const path = join(temporaryFolder(), 's');
   const cabinet = await openCabinet({ path }, openOptions);
   cabinet.drivers.get('crossing')?.fail('a bulb failed');

@@ -1,4 +1,4 @@
-/** A node's connection to the sensors of its intersection, over a real socket. */
+/** Tests a node's connection to the sensors of its intersection, over a real socket. */
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sensorSocket } from '../../cabinet/address.ts';
@@ -7,7 +7,7 @@ import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
 import { town } from '../../simulation/district/town.ts';
 
-/** A district that no other test uses. */
+/** Creates a district with a unique name, so that no other test uses its sockets. */
 const district = () => ({
   ...town(2, { name: `sensors-${process.pid}-${Math.random()}` }),
   discovery: discoveryDefault,
@@ -24,40 +24,40 @@ const opened = async (one: ReturnType<typeof district>) => {
 };
 
 const listener = (one: ReturnType<typeof district>) => {
-  const heard: Read[] = [];
+  const received: Read[] = [];
   const refused: string[] = [];
   const open = sensorsAt(sensorSocket(one, 'x1'), (reason) => refused.push(reason));
-  const port = open(who, (one) => heard.push(one));
+  const port = open(who, (one) => received.push(one));
   onTestFinished(() => port.close());
-  return { heard, refused, port };
+  return { received, refused, port };
 };
 
-test('a node receives the readings of its own intersection only', async () => {
+test('a node receives only the readings of its own intersection', async () => {
   const one = district();
   const doors = await opened(one);
-  const { heard, refused, port } = listener(one);
+  const { received, refused, port } = listener(one);
   await vi.waitFor(() => {
     doors.tell('x2', { ...read, stepS: 9 });
     doors.tell('x1', read);
-    expect(heard.length).toBeGreaterThan(0);
+    expect(received.length).toBeGreaterThan(0);
   }, 5000);
-  expect(heard[0]).toEqual(read);
-  expect(heard.some(({ stepS }) => stepS === 9)).toBe(false);
+  expect(received[0]).toEqual(read);
+  expect(received.some(({ stepS }) => stepS === 9)).toBe(false);
   port.close();
   expect(refused).toEqual([]);
 });
 
-test('sensors that start later are found', async () => {
+test('a node connects to sensors that start after it', async () => {
   const one = district();
-  const { heard } = listener(one);
+  const { received } = listener(one);
   const doors = await opened(one);
   await vi.waitFor(() => {
     doors.tell('x1', read);
-    expect(heard.length).toBeGreaterThan(0);
+    expect(received.length).toBeGreaterThan(0);
   }, 10_000);
 });
 
-test('a second program that senses the same intersections is rejected', async () => {
+test('a second sensor process for the same intersections is rejected', async () => {
   const one = district();
   await opened(one);
   await expect(new SensorSockets(one, () => {}).open()).rejects.toThrow('the sensors of x1');
@@ -66,14 +66,14 @@ test('a second program that senses the same intersections is rejected', async ()
   ).toBe('in');
 });
 
-test('input that is no reading is reported once and ignored', async () => {
+test('malformed readings are reported once and ignored', async () => {
   const one = district();
   const doors = await opened(one);
   doors.close();
   const server = createServer((socket) => socket.write('{"sensing":"eyes"}\nrubbish\n'));
   server.listen(sensorSocket(one, 'x1'));
   onTestFinished(() => void server.close());
-  const { heard, refused } = listener(one);
-  await vi.waitFor(() => expect(refused).toEqual(['the sensors say what is no reading']), 8000);
-  expect(heard).toEqual([]);
+  const { received, refused } = listener(one);
+  await vi.waitFor(() => expect(refused).toEqual(['malformed sensor reading']), 8000);
+  expect(received).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** The socket at which a node tells its status: one line for each reader, and no room for more. */
+/** Tests a node's status socket, which sends exactly one line to each client. */
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -18,29 +18,29 @@ const read = (path: string): Promise<string> =>
   });
 
 const serve = (path: string) => {
-  const told: string[] = [];
-  let asked = 0;
+  const reports: string[] = [];
+  let requestCount = 0;
   const status = () => {
-    asked += 1;
-    return { type: 'node.status', node: 'n1', term: asked } as unknown as NodeStatus;
+    requestCount += 1;
+    return { type: 'node.status', node: 'n1', term: requestCount } as unknown as NodeStatus;
   };
-  const served = serveStatus({ path, node: 'n1', status, report: (text) => told.push(text) });
+  const served = serveStatus({ path, node: 'n1', status, report: (text) => reports.push(text) });
   onTestFinished(() => served.close());
-  return { told, asked: () => asked };
+  return { reports, requestCount: () => requestCount };
 };
 
-test('each reader gets a line of its own moment, and nothing is computed without one', async () => {
+test('each client receives a freshly computed status line, and no status is computed without a client', async () => {
   const path = join(temporaryFolder(), 'status');
-  const { asked } = serve(path);
+  const { requestCount } = serve(path);
   await vi.waitFor(async () => expect(await read(path)).toContain('"node":"n1"'), 4_000);
-  const before = asked();
+  const before = requestCount();
   const [first, second] = [await read(path), await read(path)];
   expect([JSON.parse(first).term, JSON.parse(second).term]).toEqual([before + 1, before + 2]);
   expect(first.endsWith('}\n')).toBe(true);
-  expect(asked()).toBe(before + 2);
+  expect(requestCount()).toBe(before + 2);
 });
 
-test('a node whose place is taken says so, and leaves it to the other', async () => {
+test('a node reports that its socket path is in use, and does not take over the socket', async () => {
   const path = join(temporaryFolder(), 'status');
   const other = createServer((socket) => {
     socket.on('error', () => {});
@@ -48,8 +48,8 @@ test('a node whose place is taken says so, and leaves it to the other', async ()
   }).listen(path);
   onTestFinished(() => void other.close());
   await vi.waitFor(async () => expect(await read(path)).toBe('other'), 4_000);
-  const { told } = serve(path);
-  await vi.waitFor(() => expect(told).toHaveLength(1), 4_000);
-  expect(told[0]).toBe(`nobody can read the status of n1: another process answers at ${path}`);
+  const { reports } = serve(path);
+  await vi.waitFor(() => expect(reports).toHaveLength(1), 4_000);
+  expect(reports[0]).toBe(`cannot serve the status of n1: another process is listening at ${path}`);
   expect(await read(path)).toBe('other');
 });

@@ -1,4 +1,4 @@
-/** Shows which actors receive an event on the bus, in which order, and with which timestamp. */
+/** Tests which actors receive an event on the bus, in which order, and with which timestamp. */
 import { describe, expect, test } from 'vitest';
 import {
   createBusQueue,
@@ -9,8 +9,8 @@ import {
 import { concerns } from '../../../machines/node.ts';
 import { Town } from '../town.ts';
 
-describe('the queue', () => {
-  test('delivers an event to all receivers before anything that was emitted in response', () => {
+describe('the event queue', () => {
+  test('delivers an event to all receivers before any event that was emitted in response', () => {
     const heard: string[] = [];
     const answers: Record<string, string[]> = { a: ['b', 'c'], b: ['d'] };
     const put = createQueue<string>((event) => {
@@ -23,7 +23,7 @@ describe('the queue', () => {
     expect(heard).toEqual(['a', 'b', 'c', 'd'].flatMap((e) => [`first ${e}`, `second ${e}`]));
   });
 
-  test('continues with the next event after one that failed', () => {
+  test('delivers later events after a receiver has thrown', () => {
     const heard: string[] = [];
     const put = createQueue<string>((event) => {
       if (event === 'bad') throw new Error('bad');
@@ -35,7 +35,7 @@ describe('the queue', () => {
   });
 });
 
-test('a stopwatch is called before an event is delivered and after all receivers are done, even if one fails', () => {
+test('the stopwatch starts before an event is delivered and stops after the last receiver, even if a receiver throws', () => {
   const told: string[] = [];
   const put = createBusQueue({
     audience: new Map(['a', 'b'].map((type) => [type, ['first', 'second']])),
@@ -65,11 +65,11 @@ test('a stopwatch is called before an event is delivered and after all receivers
   ]);
 });
 
-describe('the receivers', () => {
+describe('the routing table', () => {
   const effects = { wire: ['wire.send', 'genesis.formed'], clock: ['clock.wake'] };
   const audience = routingTableOf(concerns, effects);
 
-  test('of an event are all machines that handle it, in order, then the effects', () => {
+  test('lists all machines that handle an event, in order, followed by the I/O actors', () => {
     expect(audience.get('genesis.formed')).toEqual([
       'contract',
       'membership',
@@ -82,27 +82,27 @@ describe('the receivers', () => {
     expect(audience.get('clock.wake')).toEqual(['clock']);
   });
 
-  test('of an unhandled event are none', () => {
+  test('has no entry for an unhandled event', () => {
     expect(audience.get('nobody.cares')).toBeUndefined();
     expect(audience.get('xstate.stop')).toBeUndefined();
   });
 });
 
-describe('an answer that names the requester', () => {
+describe('a response that identifies its requester', () => {
   const audience = routingTableOf(concerns, {});
 
   test.each([
     ['detector:n2', ['detector']],
     ['phases:change', ['phases']],
     ['nobody:else', []],
-  ])('such as the timer %s goes to the requester alone', (id, expected) => {
+  ])('is delivered to no other machine: timer %s', (id, expected) => {
     expect(receiversOf(audience, { type: 'clock.due', id })).toEqual(expected);
     const [owner = ''] = id.split(':');
     const hearers = receiversOf(audience, { type: 'storage.written', owner });
     expect(hearers.every((hearer) => hearer === owner)).toBe(true);
   });
 
-  test('always finds it: every machine that requests timers or writes uses its own name', () => {
+  test('is routed by its owner, while other events use the routing table', () => {
     expect(receiversOf(audience, { type: 'storage.written', owner: 'replica' })).toEqual([
       'replica',
     ]);
@@ -112,7 +112,7 @@ describe('an answer that names the requester', () => {
   });
 });
 
-test('every event on a node’s bus has the time of the node’s clock, which never goes backwards', async () => {
+test('every event on a node’s bus has a monotonic timestamp from the node’s clock', async () => {
   const town = new Town(2);
   const { node } = await town.open('n1');
   await town.open('n2');

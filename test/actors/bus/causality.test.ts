@@ -1,6 +1,4 @@
-/**
- * Shows what a journal records about messages: their ids, what each one caused, and their content.
- */
+/** Tests that the journal records the id, cause and payload of each message. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { Town } from '../town.ts';
@@ -8,7 +6,7 @@ import { Town } from '../town.ts';
 type Said = Extract<JournalLine, { kind: 'said' }>;
 type Heard = Extract<JournalLine, { kind: 'heard' }>;
 
-/** Three nodes found a group and elect a leader. The journal of one of them includes contents. */
+/** Bootstraps a three-node cluster and returns all journal lines. Only n1 records payloads. */
 const founded = async () => {
   const town = new Town(3);
   const places = [
@@ -25,14 +23,14 @@ const said = lines.filter((line): line is Said => line.kind === 'said');
 const heard = lines.filter((line): line is Heard => line.kind === 'heard');
 const causeOf = (line: JournalLine) => ('cause' in line ? line.cause : undefined);
 
-test('a received message has the same id as at its sender, and no other message has it', () => {
+test('message ids are unique, and the sender and the receiver record the same id', () => {
   const ids = said.map(({ node, id, type }) => `${node} ${id} ${type}`);
   expect(new Set(ids).size).toBe(ids.length);
   const known = new Set(ids);
   expect(heard.filter(({ peer, id, type }) => !known.has(`${peer} ${id} ${type}`))).toEqual([]);
 });
 
-test('a recorded cause is a message that this node received before', () => {
+test('every recorded cause is a message that the node received earlier', () => {
   const known = new Map<string, Set<string>>();
   let caused = 0;
   for (const line of lines) {
@@ -47,7 +45,7 @@ test('a recorded cause is a message that this node received before', () => {
   expect(caused).toBeGreaterThan(100);
 });
 
-test('a granted vote names the request for it as its cause, although it was written to disk in between', () => {
+test('the cause of a vote is the vote request, although a disk write lies between them', () => {
   const votes = said.filter(({ type }) => type === 'election.vote');
   expect(votes.length).toBeGreaterThan(0);
   for (const { cause } of votes) {
@@ -56,7 +54,7 @@ test('a granted vote names the request for it as its cause, although it was writ
   }
 });
 
-test('an election victory names the vote that made the majority as its cause', () => {
+test('the cause of winning an election is the vote that completed the majority', () => {
   const elected = lines.find(
     (line) =>
       line.kind === 'fact' &&
@@ -67,14 +65,14 @@ test('an election victory names the vote that made the majority as its cause', (
   expect(vote?.type).toBe('election.vote');
 });
 
-test('what a timer causes has no message as its cause', () => {
+test('messages triggered by a timer have no recorded cause', () => {
   const beats = said.filter(({ type }) => type === 'detector.beat');
   expect(beats.length).toBeGreaterThan(50);
   const free = beats.filter(({ cause }) => cause === undefined);
   expect(free.length).toBeGreaterThan(beats.length / 2);
 });
 
-test('contents of messages are recorded only by the node that was configured to do so', () => {
+test('only a node that is configured to record message payloads records them', () => {
   expect(said.filter(({ node, contents }) => (node === 'n1') !== (contents !== undefined))).toEqual(
     [],
   );

@@ -1,4 +1,4 @@
-/** Each alarm stands from the event that shows its cause until the one that shows its end. */
+/** Tests that each alarm is active from the event that raises it until the event that clears it. */
 import { expect, test } from 'vitest';
 import { AlarmWatch } from '../../../actors/observability/alarm-watch.ts';
 import { lossReport } from '../../../machines/consensus/lost-entries.ts';
@@ -13,17 +13,17 @@ import {
 import type { Fact } from '../../../protocol/cluster/event.ts';
 
 const watch = () => {
-  const told: AlarmChange[] = [];
+  const emitted: AlarmChange[] = [];
   const alarms = new AlarmWatch({
     node: 'n1',
     intersection: 'x1',
-    wall: () => 1000 + told.length,
-    changed: (change) => told.push(change),
+    wall: () => 1000 + emitted.length,
+    changed: (change) => emitted.push(change),
   });
   const see = (...events: readonly Fact[]) => {
     for (const event of events) alarms.see({ ...event, at: 0 });
   };
-  return { alarms, told, see };
+  return { alarms, emitted, see };
 };
 
 const joined: Fact = {
@@ -75,15 +75,15 @@ const rows: readonly (readonly [
   ],
 ];
 
-test.each(rows)('%s is raised once, and ended', (alarm, about, raise, end) => {
-  const { alarms, told, see } = watch();
+test.each(rows)('%s is raised once and cleared once', (alarm, about, raise, end) => {
+  const { alarms, emitted, see } = watch();
   see(end);
-  expect(told).toEqual([]);
+  expect(emitted).toEqual([]);
   see(raise, raise);
   expect(alarms.standing()).toMatchObject([{ alarm, sinceMs: 1000, ...(about && { about }) }]);
   see(end, end);
   expect(alarms.standing()).toEqual([]);
-  expect(told.map(({ standing }) => standing)).toEqual(['raised', 'ended']);
+  expect(emitted.map(({ standing }) => standing)).toEqual(['raised', 'ended']);
 });
 
 test.each<[alarm: string, event: Fact]>([
@@ -93,7 +93,7 @@ test.each<[alarm: string, event: Fact]>([
     'entriesLost',
     { type: 'replica.refused', peer: 'n2', reason: 'any wording', code: 'entriesLost' },
   ],
-])('%s is raised from its code, whatever the wording', (alarm, event) => {
+])('%s is raised by its code, regardless of the reason text', (alarm, event) => {
   const { alarms, see } = watch();
   see(event);
   expect(alarms.standing()).toMatchObject([{ alarm, reason: 'any wording' }]);
@@ -108,47 +108,47 @@ test.each([{}, { code: 'latched' }] as const)(
   },
 );
 
-test('without a code, the wording raises neither lampsMismatched nor entriesLost', () => {
+test('the reason text alone raises neither lampsMismatched nor entriesLost', () => {
   const { alarms, see } = watch();
   see(
-    { type: 'lamps.lost', reason: 'the lamp driver guards another description' },
-    { type: 'replica.refused', peer: 'n2', reason: 'it leads without entries up to 7' },
+    { type: 'lamps.lost', reason: 'the lamp driver has a different description' },
+    { type: 'replica.refused', peer: 'n2', reason: 'the leader lacks entries up to index 7' },
   );
   expect(alarms.standing()).toMatchObject([{ alarm: 'lampsLost' }]);
 });
 
-test('who sees to something is known until that ends', () => {
-  const { alarms, told, see } = watch();
+test('an acknowledgement is retained until the alarm is cleared', () => {
+  const { alarms, emitted, see } = watch();
   see(left('failed'), { type: 'election.lost', term: 1, reason: 'r' });
   expect(alarms.acknowledge('n3', 'ann')).toBe(false);
   expect(alarms.acknowledge('n2', 'ann')).toBe(true);
-  // An alarm about the node itself names nothing else.
+  // An alarm without a subject is acknowledged by the node's own id.
   expect(alarms.acknowledge('n1', 'bob')).toBe(true);
   expect(alarms.standing()).toMatchObject([
     { alarm: 'nodeLost', by: 'ann' },
     { alarm: 'leaderless', by: 'bob' },
   ]);
   alarms.acknowledge('n2', 'ann');
-  expect(told.filter(({ standing }) => standing === 'acknowledged')).toHaveLength(2);
+  expect(emitted.filter(({ standing }) => standing === 'acknowledged')).toHaveLength(2);
   see(joined, left('failed'));
   expect(alarms.standing().find(({ alarm }) => alarm === 'nodeLost')).not.toHaveProperty('by');
 });
 
-test('a lamp driver that returns with another description is no longer lost, but mismatched', () => {
+test('lampsMismatched replaces lampsLost when the lamp driver reconnects with a different description', () => {
   const { alarms, see } = watch();
   const lost = { type: 'lamps.lost', reason: 'r' } as const;
   see(lost, { ...lost, code: 'descriptionMismatch' });
   expect(alarms.standing()).toMatchObject([{ alarm: 'lampsMismatched' }]);
 });
 
-test('a node that was removed from the district is not missed', () => {
+test('nodeLost is cleared when the node is removed from the district', () => {
   const { alarms, see } = watch();
   const command = { kind: 'district.dismiss', node: 'n2' } as const;
   see(left('failed'), { type: 'replica.committed', index: 1, term: 1, command });
   expect(alarms.standing()).toEqual([]);
 });
 
-test('a latch does not end while the lamps flash', () => {
+test('lampsLatched stays active while the lamps flash', () => {
   const { alarms, see } = watch();
   see(
     { type: 'lamps.refused', reason: 'latched to flashing: r' },
@@ -157,13 +157,13 @@ test('a latch does not end while the lamps flash', () => {
   expect(alarms.standing()).toHaveLength(1);
 });
 
-test('other refusals of the lamp driver, and nodes that say goodbye, are no alarm', () => {
-  const { told, see } = watch();
-  see({ type: 'lamps.refused', reason: 'the driver is ending' }, left('goodbye'));
-  expect(told).toEqual([]);
+test('other lamp driver rejections and graceful departures raise no alarm', () => {
+  const { emitted, see } = watch();
+  see({ type: 'lamps.refused', reason: 'the driver is shutting down' }, left('goodbye'));
+  expect(emitted).toEqual([]);
 });
 
-test('of lost entries the node that still has them raises an alarm, and not the leader', () => {
+test('entriesLost is raised by the node that still has the entries, not by the leader', () => {
   const { alarms, see } = watch();
   see(lossReport(7, 'n3', 'n1') as Fact);
   expect(alarms.standing()).toEqual([]);
@@ -171,7 +171,7 @@ test('of lost entries the node that still has them raises an alarm, and not the 
   expect(alarms.standing()).toMatchObject([{ alarm: 'entriesLost' }]);
 });
 
-test('the list has a limit', () => {
+test('the number of active alarms is limited', () => {
   const { alarms, see } = watch();
   const fault = 'noActivity' as const;
   for (let k = 0; k < 2 * ALARMS_MAX; k += 1) {
@@ -180,7 +180,7 @@ test('the list has a limit', () => {
   expect(alarms.standing()).toHaveLength(ALARMS_MAX);
 });
 
-test('the list of a district has urgent alarms first, and one row for what several nodes say', () => {
+test('the district’s alarm list shows urgent alarms first and merges the same alarm from several nodes', () => {
   const raise = (node: string, alarm: string, about: string): AlarmChange => ({
     node,
     standing: 'raised',
@@ -200,7 +200,7 @@ test('the list of a district has urgent alarms first, and one row for what sever
     [],
   );
   expect(alarmRows(alarms).map(alarmText)).toEqual([
-    'x3 flashes red after a fault',
+    'x3 is flashing red after a fault',
     'n4 has failed',
   ]);
   expect(alarmRows(alarms)).toEqual([
@@ -209,7 +209,7 @@ test('the list of a district has urgent alarms first, and one row for what sever
   ]);
 });
 
-test('each kind is tried here, or raised by what knows of it', () => {
+test('every alarm kind is either in the table of test cases or listed as covered elsewhere', () => {
   const elsewhere = ['storeFailed', 'entriesLost', 'sensorsSilent'];
   expect([...rows.map(([alarm]) => alarm), ...elsewhere].sort()).toEqual(
     Object.keys(alarmTable).sort(),

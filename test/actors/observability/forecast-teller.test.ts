@@ -1,4 +1,4 @@
-/** Nodes tell whoever asks when their signals will change, and nobody else. */
+/** Tests that nodes send signal forecasts only to observers that request them. */
 import { describe, expect, test } from 'vitest';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { HeardAs } from '../../../protocol/cluster/event.ts';
@@ -8,7 +8,7 @@ import { Town } from '../town.ts';
 
 type Told = HeardAs<'node.forecast'>;
 
-/** Two nodes whose lamps run, and an observer with what it was told. */
+/** Starts two nodes and an observer, and records all green changes and received forecasts. */
 const watchedTown = async () => {
   const town = new Town(2);
   const changes: { intersection: string; group: string; isOn: boolean; atMs: number }[] = [];
@@ -26,24 +26,27 @@ const watchedTown = async () => {
     });
   }
   const { node: observer } = await town.open('watcher', { isObserver: true });
-  const told: Told[] = [];
+  const received: Told[] = [];
   observer.watch((event) => {
-    if ((event as { type: string }).type === 'node.forecast') told.push(event as unknown as Told);
+    if ((event as { type: string }).type === 'node.forecast')
+      received.push(event as unknown as Told);
   });
   await town.walk(30_000);
-  return { town, observer, told, changes };
+  return { town, observer, received, changes };
 };
 
 const isWithin = ({ earliestMs, latestMs = Infinity }: ExpectedChange, inMs: number) =>
   earliestMs <= inMs && inMs <= latestMs;
 
-describe('who asks for forecasts', () => {
-  test('is told of every change before it comes', async () => {
-    const { town, observer, told, changes } = await watchedTown();
+describe('an observer that requests forecasts', () => {
+  test('receives a forecast of every signal change before it occurs', async () => {
+    const { town, observer, received, changes } = await watchedTown();
     observer.survey(60_000, { forecasts: true });
     await town.walk(60_000);
-    expect(new Set(told.map(({ intersection }) => intersection))).toEqual(new Set(['x1', 'x2']));
-    const wrong = told.flatMap(({ at, intersection, groups }) =>
+    expect(new Set(received.map(({ intersection }) => intersection))).toEqual(
+      new Set(['x1', 'x2']),
+    );
+    const wrong = received.flatMap(({ at, intersection, groups }) =>
       groups.flatMap(({ group, greenStart, greenEnd }) =>
         [greenStart, greenEnd].filter((expected, k) => {
           const isStart = k === 0;
@@ -60,25 +63,25 @@ describe('who asks for forecasts', () => {
     );
     expect(wrong).toEqual([]);
     const last = changes.findLast(({ atMs }) => atMs < town.clock.now() - 1000);
-    expect(told.at(-1)?.at).toBeGreaterThan(last?.atMs ?? Infinity);
+    expect(received.at(-1)?.at).toBeGreaterThan(last?.atMs ?? Infinity);
   });
 
-  test('is told nothing once the time is over for which they asked', async () => {
-    const { town, observer, told } = await watchedTown();
+  test('receives no forecasts after the requested period has expired', async () => {
+    const { town, observer, received } = await watchedTown();
     observer.survey(5_000, { forecasts: true });
     await town.walk(6_000);
-    const { length } = told;
+    const { length } = received;
     await town.walk(60_000);
     expect(length).toBeGreaterThan(1);
-    expect(told).toHaveLength(length);
+    expect(received).toHaveLength(length);
   });
 });
 
-test('who asks for something else is told no forecast', async () => {
-  const { town, observer, told } = await watchedTown();
+test('an observer that requests only alarms receives no forecasts', async () => {
+  const { town, observer, received } = await watchedTown();
   observer.survey(60_000, { alarms: true });
   await town.walk(60_000);
-  expect(told).toEqual([]);
+  expect(received).toEqual([]);
 });
 
 test.each([

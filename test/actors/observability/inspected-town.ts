@@ -1,13 +1,13 @@
-/** A town whose nodes are inspected, with the messages that viewers get. */
+/** A test district whose nodes have an inspector feed, and a viewer that records its messages. */
 import type { StatelyInspectionEvent } from '@statelyai/inspect';
 import { InspectorFeed, type Outlet } from '../../../actors/observability/inspector-feed.ts';
 import { type Place, type PlaceOptions, Town } from '../town.ts';
 
-/** A message as receivers of the package's format see it. */
+/** An inspection message in the format of `@statelyai/inspect`. */
 export type Told = StatelyInspectionEvent;
 export type ToldOf<K extends Told['type']> = Extract<Told, { type: K }>;
 
-/** A viewer that records its messages. It can be `shut` and `full`. */
+/** A viewer that records its messages. Tests set `state` to simulate a closed or slow viewer. */
 export class Eye implements Outlet {
   state: Outlet['state'] = 'open';
   readonly texts: string[] = [];

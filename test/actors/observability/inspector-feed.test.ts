@@ -1,6 +1,6 @@
 /**
- * Shows that viewers of the inspector see what happened, completely and in the format of
- * `@statelyai/inspect`, and that the amount is limited.
+ * Tests that the inspector feed is complete, uses the format of `@statelyai/inspect`, and is
+ * bounded in size.
  */
 import { createInspector } from '@statelyai/inspect';
 import { describe, expect, test } from 'vitest';
@@ -20,7 +20,7 @@ import { Eye, InspectedTown, type Told, type ToldOf } from './inspected-town.ts'
 const EFFECTS = ['bus', 'clock', 'storage', 'lamps', 'sensors', 'wire'];
 const ACTORS = ['node', ...EFFECTS, ...Object.keys(concerns)];
 
-/** Five nodes found a group; the leader is killed, and another node is stopped. */
+/** Bootstraps a five-node cluster, then kills the leader and stops another node. */
 const eventful = async () => {
   const town = new InspectedTown(5);
   const places = [];
@@ -39,7 +39,7 @@ const machineOf = (sessionId: string) =>
   ({ node: nodeMachine, ...concerns })[sessionId.split('/').at(-1) as keyof typeof concerns];
 
 describe('a viewer', () => {
-  test('sees every actor of five nodes, each with a unique id', () => {
+  test('receives every actor of five nodes, each with a unique id', () => {
     const ids = places.map(({ eye }) => eye.toldOf('@xstate.actor').map((a) => a.sessionId));
     for (const [k, own] of ids.entries()) {
       expect(own.toSorted()).toEqual(ACTORS.map((name) => `town/n${k + 1}/${name}`).toSorted());
@@ -59,7 +59,7 @@ describe('a viewer', () => {
     }
   });
 
-  test('sees each state that the journal records, in the same order', () => {
+  test('receives every state that the journal records, in the same order', () => {
     for (const { eye, lines } of places) {
       const seen = new Map<string, string[]>();
       for (const { sessionId, snapshot } of eye.toldOf('@xstate.snapshot')) {
@@ -75,7 +75,7 @@ describe('a viewer', () => {
     }
   });
 
-  test('gets snapshots with contexts that the rebuilt machines accept', () => {
+  test('receives snapshots that the rebuilt machines can resolve', () => {
     const { eye, node } = places[2] as (typeof places)[number];
     for (const name of Object.keys(concerns) as (keyof typeof concerns)[]) {
       const id = `town/n3/${name}`;
@@ -90,7 +90,7 @@ describe('a viewer', () => {
     }
   });
 
-  test('sees the sender of an event: the machine, the effect, or the other node’s wire', () => {
+  test('receives the sender of an event: a machine, an I/O actor or another node’s wire actor', () => {
     const arrows = new Set(
       places.flatMap(({ eye }) =>
         eye
@@ -116,7 +116,7 @@ describe('a viewer', () => {
     }
   });
 
-  test('knows the sender of every event, except of those that come from no actor', () => {
+  test('receives a sender for every event that originates from an actor', () => {
     const unknown = places.flatMap(({ eye }) =>
       eye
         .toldOf('@xstate.event')
@@ -127,7 +127,7 @@ describe('a viewer', () => {
   });
 });
 
-/** The ids of a state and of all states within it. */
+/** Returns the ids of a state and all its descendants. */
 const statesOf = ({ id, states }: AnyStateNode): string[] => [
   id,
   ...Object.values(states).flatMap(statesOf),
@@ -135,13 +135,13 @@ const statesOf = ({ id, states }: AnyStateNode): string[] => [
 
 const stateIn = (snapshot: unknown) => (snapshot as AnyMachineSnapshot).value;
 
-/** Adds an item to a list if it differs from the last one. */
+/** Appends `text` to the list for `key`, unless it equals the last item. */
 const note = (lists: Map<string, string[]>, key: string, text: string) => {
   const list = lists.get(key) ?? [];
   if (list.at(-1) !== text) lists.set(key, [...list, text]);
 };
 
-test('a late viewer gets all definitions first, then the present state of each actor', () => {
+test('a viewer that connects late receives all definitions, then the current state of each actor', () => {
   const { inspector, node } = places[2] as (typeof places)[number];
   const present = inspector.describeAll().map((text) => JSON.parse(text) as Told);
   const kinds = present.map(({ type }) => type);
@@ -157,11 +157,11 @@ test('a late viewer gets all definitions first, then the present state of each a
   }
 });
 
-test('each message equals the package’s own message of the same step, except for the ids', async () => {
+test('each message equals the message that @statelyai/inspect sends for the same step, except for the ids', async () => {
   const own: Told[] = [];
   const official = createInspector(
     { send: (message) => own.push(message) },
-    // Deep enough for everything. The package's default of 10 cuts our definitions.
+    // The default depth limit of 10 would truncate the machine definitions.
     { serializationDepthLimit: 100 },
   );
   const eye = new Eye();
@@ -180,7 +180,7 @@ test('each message equals the package’s own message of the same step, except f
   const inspect = (event: InspectionEvent) => {
     official.inspect.next?.(event);
     inspector.step(event);
-    // So that no snapshot is left out because of a later one.
+    // Flush after every step, so that no snapshot is superseded by a later one.
     inspector.flush();
   };
   const actor = createActor(machine, { inspect });
@@ -190,7 +190,8 @@ test('each message equals the package’s own message of the same step, except f
   actor.send({ type: 'nothing' });
   actor.send({ type: 'shut' });
   actor.stop();
-  // The package reports every step when a timer without a delay fires. This is the last of them.
+  // `@statelyai/inspect` sends each step from a zero-delay timer. This timer fires after all of
+  // them.
   await new Promise((resolve) => setTimeout(resolve, 0));
   const names = ['d/n/node', 'd/n/bell'];
   const sessions = [...new Set(own.map(({ sessionId }) => sessionId))];
@@ -201,8 +202,8 @@ test('each message equals the package’s own message of the same step, except f
       text,
     );
     const { createdAt: _, name: __, ...rest } = JSON.parse(renamed);
-    // The definition is a text within the message, and its order of keys differs from the
-    // package's.
+    // The definition is a JSON string whose key order differs from that of `@statelyai/inspect`, so
+    // compare the parsed values.
     return 'definition' in rest ? { ...rest, definition: JSON.parse(rest.definition) } : rest;
   };
   const told = eye.told();
@@ -218,7 +219,10 @@ test('each message equals the package’s own message of the same step, except f
   expect(told.map(({ _version }) => _version)).toEqual(told.map(() => own[0]?._version));
 });
 
-/** Whether a snapshot differs from the last one of its actor. The package reports both. */
+/**
+ * True if a snapshot differs from its actor's previous snapshot. `@statelyai/inspect` also sends
+ * unchanged snapshots.
+ */
 const isChange = ({ sessionId, snapshot }: ToldOf<'@xstate.snapshot'>, before: Told[]) => {
   const last = before.findLast(
     (message) => message.type === '@xstate.snapshot' && message.sessionId === sessionId,
@@ -226,7 +230,7 @@ const isChange = ({ sessionId, snapshot }: ToldOf<'@xstate.snapshot'>, before: T
   return JSON.stringify(last?.snapshot) !== JSON.stringify(snapshot);
 };
 
-test('an inspected node behaves exactly like one that is not inspected', async () => {
+test('inspection does not change the behaviour of a node', async () => {
   const run = async (isInspected: boolean) => {
     const town = new InspectedTown(3, 5);
     const open = isInspected ? town.inspect.bind(town) : town.open.bind(town);
@@ -237,8 +241,8 @@ test('an inspected node behaves exactly like one that is not inspected', async (
   expect(await run(true)).toEqual(await run(false));
 });
 
-describe('a viewer that is too slow', () => {
-  test('is told how much it missed, and gets the complete present state', async () => {
+describe('backpressure', () => {
+  test('a slow viewer receives the complete current state and the number of dropped messages', async () => {
     const town = new InspectedTown(3);
     const { eye } = await town.inspect('n1');
     await town.open('n2');
@@ -262,7 +266,7 @@ describe('a viewer that is too slow', () => {
     expect(told.length).toBeGreaterThan(at + 1);
   });
 
-  test('costs nothing after it has left, and starts like a new one when it returns', async () => {
+  test('a disconnected viewer receives nothing, and is treated as a new viewer when it reconnects', async () => {
     const town = new InspectedTown(3);
     const { eye, inspector } = await town.inspect('n1');
     eye.state = 'shut';
@@ -278,7 +282,7 @@ describe('a viewer that is too slow', () => {
     );
   });
 
-  test('never gets more in a batch than may wait, however much happens', () => {
+  test('the size of a batch is limited, regardless of the number of events', () => {
     const { eye, actor } = busyActor();
     for (let k = 0; k < 10_000; k += 1) actor.send({ type: 'tick', k });
     eye.flush();
@@ -286,13 +290,14 @@ describe('a viewer that is too slow', () => {
     const last = eye.told().at(-1) as ToldOf<'@xstate.event'>;
     expect(last.event.type).toBe(DROPPED);
     const events = eye.toldOf('@xstate.event').filter(({ event }) => event.type === 'tick');
-    // Each tick caused an event and a snapshot. The first note introduced the actor.
+    // Each tick produces two records, an event and a snapshot. The first record registers the
+    // actor.
     expect(2 * events.length + (last.event['count'] as number)).toBeGreaterThanOrEqual(20_000);
     const state = eye.toldOf('@xstate.snapshot').at(-1)?.snapshot as AnyMachineSnapshot;
     expect(state.context).toEqual({ ticks: 10_000 });
   });
 
-  test('parts that are too long are left out', () => {
+  test('oversized payloads are omitted', () => {
     const { eye, actor } = busyActor();
     actor.send({ type: 'tick', burden: 'x'.repeat(300_000) });
     eye.flush();
@@ -300,7 +305,7 @@ describe('a viewer that is too slow', () => {
     expect(found?.event).toEqual({ type: 'tick', omitted: expect.stringMatching(/^3\d+ char/) });
   });
 
-  test('parts that cannot be serialised are left out, and do not disturb the node', () => {
+  test('payloads that cannot be serialised are omitted and do not affect the node', () => {
     const { eye, actor } = busyActor();
     const ring: { self?: unknown } = {};
     ring.self = ring;

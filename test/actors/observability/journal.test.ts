@@ -1,6 +1,6 @@
 /**
- * Shows that every journal line of a district matches the published schema, and that the journal
- * tells what happened.
+ * Tests that every journal line of a district matches the published schema, and that the journal
+ * records all significant events.
  */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
@@ -13,29 +13,31 @@ import { Town } from '../town.ts';
 
 const line = Compile(journalSchema);
 
-/** Three nodes found a group, one is killed and restarted, one stops, and an observer watches. */
+/**
+ * Bootstraps a three-node cluster with an observer, kills and restarts one node, and stops another.
+ */
 const eventful = async () => {
   const town = new Town(3);
-  const places = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
+  const nodes = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
   const observer = await town.open('watcher', { isObserver: true });
   await town.walk(20_000);
-  places[0]?.node.kill();
+  nodes[0]?.node.kill();
   town.network.crash('n1');
   await town.walk(6000);
-  places.push(await town.open('n1', { incarnation: 2 }));
+  nodes.push(await town.open('n1', { incarnation: 2 }));
   await town.walk(20_000);
-  void places[1]?.node.stop();
+  void nodes[1]?.node.stop();
   await town.walk(3000);
   return {
     town,
-    places: [...places, observer],
-    lines: [...places, observer].flatMap((p) => p.lines),
+    nodes: [...nodes, observer],
+    lines: [...nodes, observer].flatMap((p) => p.lines),
   };
 };
 
 const story = await eventful();
 
-test('every line matches the journal’s schema, as an object and as JSON', () => {
+test('every line matches the journal schema, both as an object and after a JSON round trip', () => {
   const { lines } = story;
   expect(lines.length).toBeGreaterThan(1000);
   for (const written of lines) {
@@ -46,7 +48,7 @@ test('every line matches the journal’s schema, as an object and as JSON', () =
   }
 });
 
-test('it records how exactly the clock of the lamp driver is known', () => {
+test('the journal records the error bound of the lamp driver’s clock', () => {
   const ready = story.lines.flatMap((written) =>
     written.kind === 'fact' && written.event.type === 'lamps.ready' ? [written.event] : [],
   );
@@ -57,7 +59,7 @@ test('it records how exactly the clock of the lamp driver is known', () => {
 test.each([
   { type: 'wire.refused', peer: 'n2', reason: 'r', code: 'forged' },
   { type: 'membership.refused', peer: 'n2', reason: 'r', code: 'contractMismatch' },
-] satisfies Fact[])('the refused line for $type has the code of the event', (event) => {
+] satisfies Fact[])('the `refused` line for $type contains the code of the event', (event) => {
   const lines: JournalLine[] = [];
   const journal = createJournal({
     node: 'n1',
@@ -78,14 +80,14 @@ test.each([
   });
 });
 
-test('the lines of each node are in order of time', () => {
-  for (const { lines } of story.places) {
+test('the lines of each node are in chronological order', () => {
+  for (const { lines } of story.nodes) {
     const times = lines.map(({ t }) => t);
     expect(times).toEqual([...times].sort((a, b) => a - b));
   }
 });
 
-test('it records nodes that join, fail and leave, elections, commits and changes of stage', () => {
+test('the journal records joins, failures, departures, elections, commits and stage changes', () => {
   const types = new Set(
     story.lines.flatMap((written) => (written.kind === 'fact' ? [written.event.type] : [])),
   );
@@ -111,7 +113,7 @@ test('it records nodes that join, fail and leave, elections, commits and changes
   }
 });
 
-test('a committed entry is recorded without the state that it led to', () => {
+test('a committed entry is recorded without the resulting state', () => {
   const committed = story.lines.flatMap((written) =>
     written.kind === 'fact' && written.event.type === 'replica.committed' ? [written.event] : [],
   );
@@ -121,7 +123,7 @@ test('a committed entry is recorded without the state that it led to', () => {
   }
 });
 
-test('it records the state of every machine under its name', () => {
+test('the journal records the state of every machine under the machine’s name', () => {
   const machines = story.lines.flatMap((written) =>
     written.kind === 'state' ? [written.machine] : [],
   );
@@ -130,28 +132,28 @@ test('it records the state of every machine under its name', () => {
   }
 });
 
-test('a multicast message has the same length at the sender and at each receiver', () => {
+test('a multicast message is recorded once by the sender and once by each receiver', () => {
   const said = story.lines.filter(({ kind }) => kind === 'said');
   const heard = story.lines.filter(({ kind }) => kind === 'heard');
   expect(said.length).toBeGreaterThan(100);
   expect(heard.length).toBeGreaterThan(said.length);
 });
 
-test('nothing unsafe was shown, and no part of a node failed', () => {
+test('no safety violation occurs and no component fails', () => {
   expect(story.town.judge.verdict().unsafe).toEqual([]);
-  expect(story.places.flatMap(({ failures }) => failures)).toEqual([]);
+  expect(story.nodes.flatMap(({ failures }) => failures)).toEqual([]);
   const errors = story.lines.filter(({ kind }) => kind === 'error');
   expect(errors).toEqual([]);
 });
 
-test('an observer receives everything, sends only its announcement and questions, and is in nobody’s view', () => {
-  const observer = story.places.at(-1);
+test('an observer sends only announcements and requests, and is not in any node’s membership view', () => {
+  const observer = story.nodes.at(-1);
   const says = new Set(
     observer?.lines.flatMap((written) => (written.kind === 'said' ? [written.type] : [])),
   );
   const allowed = ['membership.announce', 'replica.fetch', 'replica.nack', 'timekeeper.ask'];
   expect([...says].filter((type) => !allowed.includes(type))).toEqual([]);
-  for (const { node } of story.places.slice(0, -1)) {
+  for (const { node } of story.nodes.slice(0, -1)) {
     const context = node.stateOf('membership')?.context as { view: Pairs<unknown> } | undefined;
     expect(context?.view.map(([peer]) => peer) ?? []).not.toContain('watcher');
   }

@@ -1,4 +1,4 @@
-/** Shows that a node with keys accepts messages of its own district only, and no replays. */
+/** Tests that a node with keys accepts only messages from its own district, and rejects replays. */
 import { describe, expect, test } from 'vitest';
 import { encode, type Sender } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
@@ -13,14 +13,14 @@ const sealed = (message: Message, rest: Partial<Sender> = {}, seal: Seal = keyri
 type World = Awaited<ReturnType<typeof inGroup>>;
 const keyed = (seal: Seal = keyring()) => inGroup({}, seal);
 
-/** The messages of n1, as n3 received them. */
+/** Returns the messages from n1 that n3 received. */
 const saidBy1 = (world: World) =>
   (world.ears[1]?.heard ?? []).filter(({ bytes }) =>
     Buffer.from(bytes).toString().includes('"sender_id":"n1"'),
   );
 const asked = (world: World) => saidBy1(world).filter(({ type }) => type === 'wire.challenge');
 
-/** The last challenge that n1 sent. */
+/** Returns the nonce of the last challenge that n1 sent. */
 const nonceIn = (world: World): string => {
   const last = asked(world).at(-1);
   const { payload } = JSON.parse(Buffer.from(last?.bytes ?? []).toString()) as {
@@ -35,11 +35,11 @@ const proof = (nonce: string, district = 'town'): Message => ({
   nonces: [nonce],
 });
 
-/** The delivered events, without the reports of repeated messages. */
+/** Sends `bytes` to n1 and returns the delivered events, excluding `wire.repeated`. */
 const taken = (world: World, bytes: Uint8Array) =>
   heardOf(world, bytes).filter(({ type }) => type !== 'wire.repeated');
 
-/** Lets n2 prove that this incarnation is running. */
+/** Completes the freshness challenge for an incarnation of n2. */
 const proven = (world: World, rest: Partial<Sender> = {}) => {
   expect(taken(world, sealed(beat, rest))).toEqual([
     expect.objectContaining({ type: 'wire.said', message: 'wire.challenge', to: '*' }),
@@ -51,29 +51,34 @@ const refusal = (reason: string) => [
   { type: 'wire.refused', reason: expect.stringContaining(reason) },
 ];
 
-describe('is rejected and logged in one line', () => {
+describe('authentication', () => {
   test.each([
-    ['without authentication', encode(beat, sender()), 'it has no seal'],
+    ['without a MAC', encode(beat, sender()), 'the message has no MAC'],
     [
-      'authenticated with another key',
+      'authenticated with a different key',
       sealed(beat, {}, keyring(2)),
       'a key that this node does not have',
     ],
     [
-      'of another district',
+      'from another district',
       sealed(beat, {}, new Keyring('village', keySet(1))),
       'another district',
     ],
-    ['of another district with our key', sealed(announce({ district: 'village' })), '"village"'],
-    ['changed on the way', sealed(beat).fill(0x31, 40, 41), 'its seal does not fit'],
-  ])('a message %s', async (_, bytes, reason) => {
+    [
+      'from another district that uses the same key',
+      sealed(announce({ district: 'village' })),
+      '"village"',
+    ],
+    ['modified in transit', sealed(beat).fill(0x31, 40, 41), 'invalid MAC'],
+  ])('a message %s is rejected and logged once', async (_, bytes, reason) => {
     const world = await keyed();
     expect(taken(world, bytes)).toMatchObject(refusal(reason));
     expect(taken(world, bytes)).toEqual([]);
   });
 });
 
-// Messages are counted across the files of one process, so explicit counters are far ahead.
+// The default message counter is shared by all test files in a process, so explicit counters must
+// be much higher.
 describe('an unknown incarnation', () => {
   test('is challenged, and its earlier messages are never accepted', async () => {
     const world = await keyed();
@@ -86,7 +91,7 @@ describe('an unknown incarnation', () => {
     expect(taken(world, sealed(beat, { counter: 1_000_001 }))).toHaveLength(1);
   });
 
-  test('is accepted at once over a connection, because nobody can replay that', async () => {
+  test('is accepted immediately over a connection, which cannot be replayed', async () => {
     const world = await keyed();
     world.take({ type: 'wire.send', to: ALL, message: announce() });
     const [ear] = world.ears;
@@ -97,7 +102,7 @@ describe('an unknown incarnation', () => {
     expect(taken(world, sealed(beat, { counter: 2_000_001 }))).toHaveLength(1);
   });
 
-  test('cannot be proven by replaying the answer to another or to an old challenge', async () => {
+  test('cannot prove freshness by replaying the response to a different or expired challenge', async () => {
     const world = await keyed();
     proven(world);
     const recorded = nonceIn(world);
@@ -109,7 +114,7 @@ describe('an unknown incarnation', () => {
     expect(world.delivered.filter((event) => event.type === 'detector.beat')).toEqual([]);
   });
 
-  test('that never answers is challenged less and less often', async () => {
+  test('is challenged with increasing backoff if it never responds', async () => {
     const world = await keyed();
     for (let k = 0; k < 600; k += 1) {
       world.ears[0]?.port.sendAll(sealed(beat));
@@ -119,7 +124,7 @@ describe('an unknown incarnation', () => {
     expect(asked(world).length).toBeLessThan(20);
   });
 
-  test('causes at most five challenges a second, however many incarnations are replayed', async () => {
+  test('causes at most five challenges per second, however many incarnations are replayed', async () => {
     const world = await keyed();
     for (let k = 0; k < 2000; k += 1) {
       world.ears[0]?.port.sendAll(sealed(beat, { incarnation: k + 10 }));
@@ -138,7 +143,7 @@ describe('a challenge', () => {
   });
   const said = (world: World) => saidBy1(world).map(({ type }) => type);
 
-  test('is answered to all nodes, together with others, and the last announcement follows', async () => {
+  test('is answered by multicast in one batch with other challenges, followed by the last announcement', async () => {
     const world = await keyed();
     world.take({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
     for (const letter of ['a', 'b']) {
@@ -155,7 +160,7 @@ describe('a challenge', () => {
     expect(Buffer.from(answer?.bytes ?? []).toString()).toContain('bbbb');
   });
 
-  test('without authentication is not answered; a flood of them gets ten answers a second', async () => {
+  test('is ignored without a MAC, and a flood of challenges gets at most ten responses per second', async () => {
     const world = await keyed();
     taken(world, encode(challenge('a'.repeat(22)), sender()));
     world.run(500);
@@ -170,24 +175,26 @@ describe('a challenge', () => {
   });
 });
 
-describe('a replay is logged in one line', () => {
+describe('replay logging', () => {
   const told = (world: World, bytes: Uint8Array, times = 1) => {
     for (let k = 1; k < times; k += 1) world.ears[0]?.port.sendAll(bytes);
     return taken(world, bytes).filter(({ type }) => type === 'wire.refused');
   };
 
-  test('of a running node if there are more than networks cause', async () => {
+  test('duplicates from a running node are logged once they exceed the normal duplicate rate', async () => {
     const world = await keyed();
     proven(world);
     const one = sealed(beat);
     expect(taken(world, one)).toHaveLength(1);
     expect(told(world, one, 20)).toEqual([]);
-    expect(told(world, one, 100)).toMatchObject(refusal('what was said before comes again'));
+    expect(told(world, one, 100)).toMatchObject(
+      refusal('more duplicate messages than a network normally produces'),
+    );
     world.run(1000);
-    expect(told(world, one, 100)).toMatchObject(refusal('more like it since'));
+    expect(told(world, one, 100)).toMatchObject(refusal('similar since the last report'));
   });
 
-  test('of a stopped node if it left challenges unanswered for seconds', async () => {
+  test('messages from a stopped node are logged once challenges have gone unanswered for seconds', async () => {
     const world = await keyed();
     const lines: unknown[] = [];
     for (let k = 0; k < 60; k += 1) {
@@ -197,7 +204,9 @@ describe('a replay is logged in one line', () => {
     }
     expect(lines.length).toBeGreaterThan(1);
     expect(lines.length).toBeLessThan(6);
-    expect(lines.slice(0, 1)).toMatchObject(refusal('n2, who was asked in vain'));
+    expect(lines.slice(0, 1)).toMatchObject(
+      refusal('n2, which has not responded to freshness challenges'),
+    );
   });
 });
 
@@ -208,12 +217,12 @@ test('a node does not challenge the echo of its own messages', async () => {
   expect(world.ears[0]?.heard.map(({ type }) => type)).toEqual(['membership.announce']);
 });
 
-test('a node without keys ignores the challenges and proofs of others', async () => {
+test('a node without keys ignores freshness proofs', async () => {
   const world = await inGroup();
   expect(taken(world, encode(proof('a'.repeat(22)), sender()))).toEqual([]);
 });
 
-describe('where operators have a key of their own', () => {
+describe('with a separate operator key', () => {
   const plan = { id: 'rush', cycleS: 60, intersections: [] };
   const propose = (command: object) =>
     ({ type: 'replica.propose', ticket: 1, command }) as unknown as Message;
@@ -221,29 +230,34 @@ describe('where operators have a key of their own', () => {
 
   test.each([
     ['a plan', { kind: 'plan.adopt', plan }, false],
-    ['a call for green', { kind: 'preempt.call', ...call }, false],
+    ['a preemption call', { kind: 'preempt.call', ...call }, false],
     ['priority', { kind: 'priority.call', ...call }, false],
-    ['a call by a cabinet', { kind: 'preempt.call', ...call, isLocal: true }, true],
-    ['the end of a call', { kind: 'preempt.clear', id: 'c' }, true],
-  ])('%s of a node: delivered is %s', async (_, command, isHeard) => {
-    const { node, operator } = withOperator();
-    const world = await keyed(node);
-    proven(world);
-    const byNode = taken(world, sealed(propose(command), {}, node));
-    if (isHeard) expect(byNode).toMatchObject([{ type: 'replica.propose' }]);
-    else expect(byNode).toMatchObject(refusal('takes the operator’s key'));
-    const byOperator = operator.seal(encode(propose(command), sender()), 'operator');
-    expect(taken(world, byOperator)).toMatchObject([{ type: 'replica.propose' }]);
-  });
+    ['a preemption call from a cabinet', { kind: 'preempt.call', ...call, isLocal: true }, true],
+    ['the end of a preemption call', { kind: 'preempt.clear', id: 'c' }, true],
+  ])(
+    '%s is always accepted with the operator key, and with the node key only if allowed: %s',
+    async (_, command, isHeard) => {
+      const { node, operator } = withOperator();
+      const world = await keyed(node);
+      proven(world);
+      const byNode = taken(world, sealed(propose(command), {}, node));
+      if (isHeard) expect(byNode).toMatchObject([{ type: 'replica.propose' }]);
+      else expect(byNode).toMatchObject(refusal('requires the operator’s key'));
+      const byOperator = operator.seal(encode(propose(command), sender()), 'operator');
+      expect(taken(world, byOperator)).toMatchObject([{ type: 'replica.propose' }]);
+    },
+  );
 
-  test('so does who sees to an alarm', async () => {
+  test('acknowledging an alarm requires the operator key', async () => {
     const { node, operator } = withOperator();
     const world = await keyed(node);
     proven(world);
     const type = 'node.acknowledge' as const;
     const reply = { host: '127.0.0.1', port: 1 };
     const seen: Message = { type, district: 'town', about: 'x1', by: 'ann', reply };
-    expect(taken(world, sealed(seen, {}, node))).toMatchObject(refusal('takes the operator’s key'));
+    expect(taken(world, sealed(seen, {}, node))).toMatchObject(
+      refusal('requires the operator’s key'),
+    );
     const byOperator = operator.seal(encode(seen, sender()), 'operator');
     expect(taken(world, byOperator)).toMatchObject([{ type, by: 'ann' }]);
   });

@@ -1,4 +1,4 @@
-/** Shows that a node refuses what a limited key of an operator may not order. */
+/** Tests that a node rejects commands that exceed the limits of a limited operator key. */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
@@ -25,31 +25,47 @@ const reply = { host: '127.0.0.1', port: 1 };
 const seen: Message = { type: 'node.acknowledge', district: 'town', about: 'x1', by: 'ann', reply };
 
 test.each([
-  ['a plan for its intersection', propose({ kind: 'plan.adopt', plan: plan('x1') }), undefined],
   [
-    'a plan for others too',
+    'a plan for a permitted intersection is accepted',
+    propose({ kind: 'plan.adopt', plan: plan('x1') }),
+    undefined,
+  ],
+  [
+    'a plan that includes other intersections is rejected',
     propose({ kind: 'plan.adopt', plan: plan('x1', 'x2') }),
-    'nothing at x2',
+    'may not issue commands for x2',
   ],
-  ['an order', propose({ kind: 'order.give', intersection: 'x1', order: 'flash' }), undefined],
   [
-    'the end of orders elsewhere',
+    'an override at a permitted intersection is accepted',
+    propose({ kind: 'order.give', intersection: 'x1', order: 'flash' }),
+    undefined,
+  ],
+  [
+    'ending the overrides at another intersection is rejected',
     propose({ kind: 'order.end', intersection: 'x2' }),
-    'nothing at x2',
+    'may not issue commands for x2',
   ],
-  ['priority', propose({ kind: 'priority.call', ...call, intersection: 'x1' }), undefined],
   [
-    'preemption',
+    'a priority call is accepted',
+    propose({ kind: 'priority.call', ...call, intersection: 'x1' }),
+    undefined,
+  ],
+  [
+    'a preemption call is rejected',
     propose({ kind: 'preempt.call', ...call, intersection: 'x1' }),
-    'preempt.call is not',
+    'may not issue preempt.call',
   ],
   [
-    'the end of a timing change',
+    'withdrawing a cluster configuration change is rejected',
     propose({ kind: 'contract.withdraw', next: '0'.repeat(16) }),
-    'contract.withdraw is not',
+    'may not issue contract.withdraw',
   ],
-  ['what every node may say', propose({ kind: 'preempt.clear', id: 'c' }), undefined],
-  ['who sees to an alarm', seen, 'may not acknowledge'],
+  [
+    'a command that needs no operator key is accepted',
+    propose({ kind: 'preempt.clear', id: 'c' }),
+    undefined,
+  ],
+  ['acknowledging an alarm is rejected', seen, 'may not acknowledge'],
 ])('%s', async (_, message, reason) => {
   const { public: verifies, private: signs } = newOperatorKey();
   const operators = {
@@ -60,7 +76,7 @@ test.each([
   const world = await inGroup({}, ringOf({ ...operators, operator: { public: verifies } }));
   world.take({ type: 'wire.send', to: ALL, message: announce() });
   const limited = ringOf(limitedKeyFile(operators, limits));
-  // A connection proves by itself that its sender runs.
+  // A message over a connection needs no freshness challenge.
   const bytes = limited.seal(encode(message, sender({ counter: 3_000_000 })), 'operator');
   world.ears[0]?.port.sendOne({ host: '10.0.0.0', port: 6000 }, bytes);
   world.run();

@@ -1,6 +1,6 @@
 /**
- * Shows that a flood of messages is limited, unimportant ones first, and that it does not affect
- * other senders.
+ * Tests that a message flood is rate-limited, low-priority messages first, without affecting other
+ * senders.
  */
 import { describe, expect, test } from 'vitest';
 import { CounterBound, TERM_STEP_MAX } from '../../../actors/wire/counter-bound.ts';
@@ -22,7 +22,7 @@ const clock = () => {
   };
 };
 
-/** How many of `count` messages are accepted when they arrive at one moment. */
+/** Returns how many of `count` simultaneous messages are accepted. */
 const heardOfThem = (flood: RateLimit, count: number, say: (k: number) => [string, string]) =>
   Array.from({ length: count }, (_, k) => flood.allows(...say(k))).filter(Boolean).length;
 
@@ -33,8 +33,8 @@ const withPeer = () => {
   return { flood, ...time };
 };
 
-describe('of a node in the view', () => {
-  test('unimportant messages beyond the limit are dropped, and votes and acknowledgements are not', () => {
+describe('the rate limit for a known peer', () => {
+  test('drops excess low-priority messages, but not votes or acknowledgements', () => {
     const { flood } = withPeer();
     expect(heardOfThem(flood, 20_000, () => ['n2', 'detector.beat'])).toBe(1_000);
     for (const type of ['election.vote', 'election.claim', 'replica.ack', 'lease.grant']) {
@@ -42,28 +42,28 @@ describe('of a node in the view', () => {
     }
   });
 
-  test('more messages are accepted as time passes', () => {
+  test('accepts more messages as time passes', () => {
     const { flood, pass } = withPeer();
     heardOfThem(flood, 20_000, () => ['n2', 'detector.beat']);
     pass(1_000);
     expect(heardOfThem(flood, 20_000, () => ['n2', 'detector.beat'])).toBe(500);
   });
 
-  test('a flood of unknown senders does not affect it, whatever names they use', () => {
+  test('is not affected by a flood from unknown senders, whatever ids they use', () => {
     const { flood } = withPeer();
     expect(heardOfThem(flood, 50_000, (k) => [`s${k}`, 'election.vote'])).toBe(2_000);
     expect(heardOfThem(flood, 900, () => ['n2', 'detector.beat'])).toBe(900);
   });
 
-  test('a node that has left counts as unknown', () => {
+  test('no longer applies after the peer has left: the peer counts as an unknown sender', () => {
     const { flood } = withPeer();
     flood.left('n2');
     expect(heardOfThem(flood, 5_000, () => ['n2', 'election.vote'])).toBe(2_000);
   });
 });
 
-describe('terms', () => {
-  test('far ahead are rejected at first, and false ones never use up all terms', () => {
+describe('the term bound', () => {
+  test('rejects terms that are far ahead, so that forged terms cannot exhaust the range', () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     expect(terms.allows(TERM_STEP_MAX)).toBe(true);
@@ -72,12 +72,12 @@ describe('terms', () => {
       for (let k = 0; k < 10; k += 1) terms.allows(Number.MAX_SAFE_INTEGER);
       pass(1_000);
     }
-    // An hour of false terms has moved the bound by less than a 30-millionth of all terms.
+    // One hour of forged terms raises the bound by less than 1/30,000,000 of the range of terms.
     expect(terms.allows(3_602 * TERM_STEP_MAX)).toBe(false);
     expect(3_602 * TERM_STEP_MAX).toBeLessThan(Number.MAX_SAFE_INTEGER / 30_000_000);
   });
 
-  test('of a district with years of elections are soon accepted by a node that was away', () => {
+  test('lets a node that was offline accept the term reached after years of elections within seconds', () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     const term = 1_000_000;
@@ -91,7 +91,7 @@ describe('terms', () => {
     expect(terms.allows(term + TERM_STEP_MAX)).toBe(true);
   });
 
-  test('that are entered as fast as they are accepted still move the bound by only one step a second', () => {
+  test('rises by only one step per second, even if every accepted term is entered immediately', () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     let term = 0;
@@ -106,7 +106,7 @@ describe('terms', () => {
     expect(term).toBeLessThan(63 * TERM_STEP_MAX);
   });
 
-  test('in the store set the bound after a start, which gains one step at most', () => {
+  test('starts from the stored term after a restart, and gains at most one step', () => {
     const { now, pass } = clock();
     for (let life = 0, term = 1_000_000; life < 10; life += 1) {
       const terms = new CounterBound(now, TERM_STEP_MAX);
@@ -119,7 +119,7 @@ describe('terms', () => {
     }
   });
 
-  test('that result from elections are never rejected', () => {
+  test('never rejects terms that result from normal elections', () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     for (let term = 1; term < 3 * TERM_STEP_MAX; term += 1) {
@@ -129,7 +129,7 @@ describe('terms', () => {
     }
   });
 
-  test('far ahead reach no machine and are logged in one line', async () => {
+  test('keeps a term that is far ahead from all machines and logs it once', async () => {
     const world = await inGroup();
     const ahead = { ...beat, term: 2 ** 40 };
     expect(heardOf(world, encode(ahead, sender()))).toMatchObject([
@@ -144,7 +144,7 @@ describe('terms', () => {
   });
 });
 
-describe('the log described by a message', () => {
+describe('the log position in a message', () => {
   const entry = { term: 7, command: { kind: 'term.open' as const, leader: 'n2' } };
   const end = { prevIndex: 3, prevTerm: 1, commit: 0 };
   const prepare = { type: 'replica.prepare' as const, term: 5, ...end };
@@ -158,21 +158,21 @@ describe('the log described by a message', () => {
   };
   test.each<[string, Message]>([
     ['entries', { ...prepare, entries: [entry] }],
-    ['the entry before', { ...prepare, prevTerm: 6, entries: [] }],
+    ['the preceding entry', { ...prepare, prevTerm: 6, entries: [] }],
     ['a snapshot', { ...chunk, indexTerm: 6 }],
-    ['the end of a log', { type: 'election.poll', term: 5, lastTerm: 6, lastIndex: 1 }],
-  ])('has no later term than the message itself: %s', async (_, message) => {
+    ['the last log entry', { type: 'election.poll', term: 5, lastTerm: 6, lastIndex: 1 }],
+  ])('must not have a later term than the message: %s', async (_, message) => {
     const world = await inGroup();
-    const reason = expect.stringMatching(/of term 5 tells of a log in term [67]/);
+    const reason = expect.stringMatching(/in term 5 refers to a log entry in term [67]/);
     expect(heardOf(world, encode(message, sender()))).toMatchObject([
       { type: 'wire.refused', reason },
     ]);
   });
 
-  test('does not end far beyond the node’s own log', async () => {
+  test('must not be far beyond the end of the node’s own log', async () => {
     const world = await inGroup();
     const far = { ...chunk, indexTerm: 5, index: 2 ** 40 };
-    const reason = expect.stringMatching(/entry 1099511627776, more than 16777216 ahead/);
+    const reason = expect.stringMatching(/log index 1099511627776, more than 16777216 ahead/);
     expect(heardOf(world, encode(far, sender()))).toMatchObject([{ type: 'wire.refused', reason }]);
     const near = { ...far, index: 16_777_216 };
     expect(heardOf(world, encode(near, sender()))).toMatchObject([{ type: 'replica.chunk' }]);
@@ -181,8 +181,8 @@ describe('the log described by a message', () => {
 
 test('rejections are counted by reason and source, for a limited number of sources', () => {
   const { now } = clock();
-  const told: string[] = [];
-  const rejections = new RejectionLog({ now, report: (reason) => told.push(reason) });
+  const reports: string[] = [];
+  const rejections = new RejectionLog({ now, report: (reason) => reports.push(reason) });
   let details = 0;
   const detail = () => {
     details += 1;
@@ -198,11 +198,11 @@ test('rejections are counted by reason and source, for a limited number of sourc
     counts.filter((one) => one.why === why).reduce((all, { count }) => all + count, 0);
   expect([sum('forged'), sum('not JSON')]).toEqual([10_000, 10_000]);
   expect(counts).toContainEqual({ why: 'not JSON', source: '10.0.0.1', count: 10_000 });
-  // A text that is not logged is not computed.
-  expect({ told: told.length, details }).toEqual({ told: 2, details: 2 });
+  // The detail text is computed only for rejections that are logged.
+  expect({ reports: reports.length, details }).toEqual({ reports: 2, details: 2 });
 });
 
-test('a verified MAC is remembered until thousands of others were verified', () => {
+test('a verified MAC is cached until thousands of newer MACs have been verified', () => {
   const seals = new SeenMacs();
   const sealedAs = (counter: number) => keyring().seal(encode(beat, sender({ counter })), 'node');
   const first = sealedAs(1);
@@ -215,7 +215,7 @@ test('a verified MAC is remembered until thousands of others were verified', () 
   expect(seals.has(first)).toBe(false);
 });
 
-test('a key that would set a prototype is rejected at any place', async () => {
+test('a __proto__ key is rejected anywhere in a message', async () => {
   const world = await inGroup();
   for (const text of [
     '"__proto__":{"leader":7}',
@@ -224,7 +224,10 @@ test('a key that would set a prototype is rejected at any place', async () => {
     const bytes = Buffer.from(encode(announce(), sender())).toString();
     const forged = new TextEncoder().encode(bytes.replace('"payload":{', `"payload":{${text},`));
     const [refused] = heardOf(world, forged);
-    if (refused) expect(refused).toMatchObject({ reason: expect.stringContaining('prototype') });
+    if (refused)
+      expect(refused).toMatchObject({
+        reason: expect.stringContaining('contains a __proto__ key'),
+      });
     expect(world.delivered.some(({ type }) => type === 'membership.announce')).toBe(false);
   }
   const named = encode(announce(), sender({ id: '__proto__' }));

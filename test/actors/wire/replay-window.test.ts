@@ -1,12 +1,12 @@
 /**
- * Shows that each message of an incarnation is accepted once, however the network orders and
- * repeats it.
+ * Tests that each message of an incarnation is accepted exactly once, even if the network reorders
+ * or duplicates it.
  */
 import { expect, test } from 'vitest';
 import { ReplayWindows } from '../../../actors/wire/replay-window.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 
-test('each counter is new once, in any order within the window', () => {
+test('each counter is accepted exactly once, in any order within the window', () => {
   for (let seed = 0; seed < 20; seed += 1) {
     const random = seeded(seed);
     const freshness = new ReplayWindows(() => 0);
@@ -20,7 +20,7 @@ test('each counter is new once, in any order within the window', () => {
   }
 });
 
-test('a counter older than the window is never new, although it is not remembered', () => {
+test('a counter older than the window is rejected, although it is not stored', () => {
   const freshness = new ReplayWindows(() => 0);
   expect(freshness.isNew('n2 1', 10_000)).toBe(true);
   expect(freshness.isNew('n2 1', 10_000 - 1024)).toBe(false);
@@ -28,7 +28,7 @@ test('a counter older than the window is never new, although it is not remembere
   expect(freshness.isNew('n2 1', 0)).toBe(false);
 });
 
-test('incarnations have separate windows', () => {
+test('each incarnation has its own window', () => {
   const freshness = new ReplayWindows(() => 0);
   for (const life of ['n2 1', 'n2 2', 'n3 1']) {
     expect(freshness.isNew(life, 7)).toBe(true);
@@ -36,7 +36,7 @@ test('incarnations have separate windows', () => {
   }
 });
 
-test('the incarnation that was silent for longest is forgotten first', () => {
+test('the least recently active incarnation is evicted first', () => {
   const freshness = new ReplayWindows(() => 0);
   for (let k = 0; k < 2000; k += 1) freshness.isNew(`n${k}`, 1);
   freshness.isNew('n0', 2);

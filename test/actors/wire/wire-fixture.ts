@@ -1,4 +1,7 @@
-/** The wire of one node, on a network with two other ports that record and send messages. */
+/**
+ * Test fixture: the wire actor of one node, on a network with two peer ports that send and record
+ * messages.
+ */
 import { createActor } from 'xstate';
 import { nothingStored } from '../../../actors/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
@@ -31,7 +34,7 @@ export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
   ...rest,
 });
 
-/** The wire of n1 on a network with the ports of n2 and n3. */
+/** Starts the wire actor of n1 and opens ports for n2 and n3 on the same network. */
 export const wired = async (rest: Partial<NodeInput> = {}, seal?: Seal) => {
   const clock = new VirtualClock(1000);
   const later = (fn: () => void, ms: number) => clock.setTimeout(fn, ms);
@@ -111,7 +114,7 @@ export const sender = (rest: Partial<Sender> = {}): Sender => {
   return { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 0, ...rest };
 };
 
-/** Sends bytes from n2 to all, and returns what n1's machines get. */
+/** Multicasts `bytes` from n2, and returns the events delivered to the machines of n1. */
 export const heardOf = (world: Wired, bytes: Uint8Array) => {
   const first = world.delivered.length;
   world.ears[0]?.port.sendAll(bytes);

@@ -1,10 +1,13 @@
-/** Shows how messages are sent: to whom, in how many pieces, and which ones are never sent. */
+/**
+ * Tests how the wire actor sends messages: to which peers, over which transport, and which messages
+ * it drops.
+ */
 import { describe, expect, test } from 'vitest';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 
 import { announce, beat, inGroup } from './wire-fixture.ts';
 
-describe('the wire sends', () => {
+describe('the wire actor', () => {
   const chunk = (size: number): Message => ({
     type: 'replica.chunk',
     term: 1,
@@ -15,7 +18,7 @@ describe('the wire sends', () => {
     data: 'x'.repeat(size),
   });
 
-  test('a message to all in one datagram', async () => {
+  test('sends a broadcast as one datagram', async () => {
     const world = await inGroup();
     world.take({ type: 'wire.send', to: ALL, message: beat });
     world.run();
@@ -24,7 +27,7 @@ describe('the wire sends', () => {
     }
   });
 
-  test('a message to all that is too large for a datagram to every known peer', async () => {
+  test('sends a broadcast that is too large for a datagram to each known peer', async () => {
     const world = await inGroup();
     world.meet(2);
     world.meet(3);
@@ -39,7 +42,10 @@ describe('the wire sends', () => {
     ]);
   });
 
-  /** Three of these are too long for a datagram. */
+  /**
+   * Builds a `replica.prepare` message with `count` entries. Three entries exceed the datagram
+   * limit.
+   */
   const prepare = (count: number): Message => ({
     type: 'replica.prepare',
     term: 1,
@@ -52,7 +58,7 @@ describe('the wire sends', () => {
     })),
   });
 
-  test('entries under load over TCP, so that none overtakes a batch, until the load ends', async () => {
+  test('sends entries over TCP while under load, so that no entry overtakes a batch', async () => {
     const world = await inGroup();
     world.meet(2);
     const wayOf = (message: Message, ms = 10) => {
@@ -71,7 +77,7 @@ describe('the wire sends', () => {
     expect(wayOf(prepare(1))).toBe('all');
   });
 
-  test('entries under load by multicast where the peers are many', async () => {
+  test('multicasts entries under load if there are many peers', async () => {
     const world = await inGroup();
     world.meet(2);
     for (let k = 4; k < 20; k += 1) {
@@ -84,7 +90,7 @@ describe('the wire sends', () => {
     expect(world.ears[0]?.heard.map(({ via }) => via)).toEqual(['one', 'all']);
   });
 
-  test('a message to one node to that node alone, and to an unknown one not at all', async () => {
+  test('sends a unicast only to its recipient, and drops it if the recipient is unknown', async () => {
     const world = await inGroup();
     world.meet(2);
     for (const to of ['n2', 'n3', 'constructor']) {
@@ -94,7 +100,7 @@ describe('the wire sends', () => {
     expect(world.ears.map(({ heard }) => heard.length)).toEqual([1, 0]);
   });
 
-  test('nothing after the node has given up its store', async () => {
+  test('sends nothing after the store has been reset', async () => {
     const world = await inGroup();
     world.meet(2);
     world.take({ type: 'storage.reset', owner: 'merge', ticket: 1, puts: [] });
@@ -104,7 +110,7 @@ describe('the wire sends', () => {
     expect(world.delivered).toEqual([]);
   });
 
-  test('a message to an address to that address', async () => {
+  test('sends a message to an explicit socket address', async () => {
     const world = await inGroup();
     const address = world.ears[1]?.port.address;
     world.take({ type: 'wire.send', to: address, message: { type: 'detector.probe' } });
@@ -112,23 +118,23 @@ describe('the wire sends', () => {
     expect(world.ears.map(({ heard }) => heard.length)).toEqual([0, 1]);
   });
 
-  test('every message with its own counter, so that repetitions are recognised', async () => {
+  test('gives every message a unique counter, so that duplicates can be detected', async () => {
     const world = await inGroup();
     for (let k = 0; k < 5; k += 1) world.take({ type: 'wire.send', to: ALL, message: beat });
     world.run();
     expect(new Set(world.ears[0]?.heard.map((one) => one.counter)).size).toBe(5);
   });
 
-  test('nothing that is too long for a frame, and tells the operator', async () => {
+  test('drops a message that is too large for a frame, and reports an error', async () => {
     const world = await inGroup();
     world.meet(2);
     world.take({ type: 'wire.send', to: 'n2', message: chunk(300_000) });
     world.run();
     expect(world.ears[0]?.heard).toEqual([]);
-    expect(world.troubles).toEqual([expect.stringContaining('replica.chunk needs')]);
+    expect(world.troubles).toEqual([expect.stringContaining('replica.chunk is too large to send')]);
   });
 
-  test('for an observer, nothing that other nodes count', async () => {
+  test('of an observer sends no heartbeats or liveness messages', async () => {
     const world = await inGroup({ isObserver: true });
     for (const message of [beat, announce(), { type: 'detector.alive' }]) {
       world.take({ type: 'wire.send', to: ALL, message });

@@ -1,4 +1,4 @@
-/** Shows which messages from the network reach the machines of a node. */
+/** Tests which network messages are delivered to the machines of a node. */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { wireActor } from '../../../actors/wire/wire.ts';
@@ -10,34 +10,34 @@ import { settle } from '../town.ts';
 
 import { announce, beat, heardOf, inGroup, input, sender, wired } from './wire-fixture.ts';
 
-test('a node reports the address at which it listens', async () => {
+test('the wire actor opens its port without a failure', async () => {
   const world = await wired();
   expect(world.failures).toEqual([]);
 });
 
-describe('delivered are', () => {
-  test('messages of the node’s own group, flat, with sender and time', async () => {
+describe('the wire actor delivers', () => {
+  test('messages from the node’s own cluster as flat events with sender and timestamp', async () => {
     const world = await inGroup();
     expect(heardOf(world, encode(beat, sender()))).toMatchObject([
       { ...beat, from: 'n2', group: 'g', incarnation: 1, at: expect.any(Number) },
     ]);
   });
 
-  test('announcements of the district from any group', async () => {
+  test('announcements from any cluster of the district', async () => {
     const world = await inGroup();
     for (const group of ['', 'g', 'h']) {
       expect(heardOf(world, encode(announce(), sender({ group })))).toHaveLength(1);
     }
   });
 
-  test('messages of another node with the same id and another store', async () => {
+  test('messages from another node with the same id and a different store', async () => {
     const world = await inGroup();
     const double = sender({ id: 'n1', incarnation: 7 });
     expect(heardOf(world, encode(announce({ store: 's9' }), double))).toHaveLength(1);
   });
 });
 
-describe('silently dropped are', () => {
+describe('the wire actor silently drops', () => {
   test('echoes of the node’s own messages', async () => {
     const world = await inGroup();
     world.take({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
@@ -49,20 +49,20 @@ describe('silently dropped are', () => {
 
   test.each([
     ['another district', announce({ district: 'village' }), {}],
-    ['another group', beat, { group: 'h' }],
-    ['no group', beat, { group: '' }],
-    ['one’s own id', beat, { id: 'n1' }],
-  ] as const)('a message of %s', async (_, message, rest) => {
+    ['another cluster', beat, { group: 'h' }],
+    ['a node without a cluster', beat, { group: '' }],
+    ['a sender with the node’s own id', beat, { id: 'n1' }],
+  ] as const)('a message from %s', async (_, message, rest) => {
     const world = await inGroup();
     expect(heardOf(world, encode(message, sender(rest)))).toEqual([]);
   });
 
-  test('messages within a group while the node has none', async () => {
+  test('cluster messages while the node has no cluster', async () => {
     const world = await wired();
     expect(heardOf(world, encode(beat, sender({ group: '' })))).toEqual([]);
   });
 
-  test('messages of another incarnation than the one in the view, until that has left', async () => {
+  test('messages from an incarnation other than the one in the membership view, until that one has left', async () => {
     const world = await inGroup();
     world.meet(2, 5);
     for (const incarnation of [4, 6]) {
@@ -74,10 +74,10 @@ describe('silently dropped are', () => {
   });
 });
 
-describe('dropped and reported are', () => {
+describe('the wire actor drops and reports', () => {
   const repeated = { type: 'wire.repeated', message: beat.type, peer: 'n2', peerIncarnation: 1 };
 
-  test('repeated datagrams', async () => {
+  test('duplicate datagrams', async () => {
     const world = await inGroup();
     const once = sender();
     const bytes = encode(beat, once);
@@ -87,7 +87,7 @@ describe('dropped and reported are', () => {
     expect(heardOf(world, encode(beat, sender()))).toMatchObject([beat, repeated]);
   });
 
-  test('floods of them, at most twenty times a second', async () => {
+  test('a flood of duplicates, with at most twenty reports per second', async () => {
     const world = await inGroup();
     const bytes = encode(beat, sender());
     const told = Array.from({ length: 50 }, () => heardOf(world, bytes)).flat();
@@ -95,7 +95,7 @@ describe('dropped and reported are', () => {
   });
 });
 
-describe('rejected and logged are', () => {
+describe('the wire actor rejects and logs', () => {
   test('invalid messages', async () => {
     const world = await inGroup();
     const bytes = new TextEncoder().encode('{"type":"xstate.stop"}');
@@ -104,7 +104,7 @@ describe('rejected and logged are', () => {
     ]);
   });
 
-  test('messages that are too long for a datagram', async () => {
+  test('messages that are too large for a datagram', async () => {
     const clock = new VirtualClock();
     const refused: (Emitted | Heard)[] = [];
     let say: (bytes: Uint8Array) => void = () => {};
@@ -136,11 +136,11 @@ describe('rejected and logged are', () => {
     await settle();
     say(encode(announce({ padding: 'x'.repeat(DATAGRAM_BYTES_MAX) }), sender()));
     expect(refused.slice(1)).toMatchObject([
-      { type: 'wire.refused', reason: expect.stringContaining('are more than 1400') },
+      { type: 'wire.refused', reason: expect.stringContaining('exceeds the limit of 1400') },
     ]);
   });
 
-  test('each reason once a second, with the number of the omitted ones', async () => {
+  test('repeated invalid messages once per second, with the number of suppressed reports', async () => {
     const world = await inGroup();
     const noise = new TextEncoder().encode('noise');
     for (let k = 0; k < 50; k += 1) world.ears[0]?.port.sendAll(noise);
@@ -150,12 +150,16 @@ describe('rejected and logged are', () => {
     world.ears[0]?.port.sendAll(noise);
     world.run(500);
     expect(world.delivered.slice(1)).toMatchObject([
-      { type: 'wire.refused', reason: 'not JSON (and 49 more like it since)', code: 'not JSON' },
+      {
+        type: 'wire.refused',
+        reason: 'not JSON (and 49 similar since the last report)',
+        code: 'not JSON',
+      },
     ]);
   });
 });
 
-test('a lost connection is reported with the name of the peer', async () => {
+test('a lost connection is reported with the id of the peer', async () => {
   const world = await inGroup();
   world.meet(2);
   world.take({ type: 'wire.send', to: 'n2', message: { type: 'detector.probe' } });
@@ -165,11 +169,11 @@ test('a lost connection is reported with the name of the peer', async () => {
   expect(world.delivered).toContainEqual({ type: 'wire.lost', peer: 'n2', why: 'reset' });
 });
 
-test('a transport that cannot be opened makes the node fail', async () => {
+test('the node fails if its transport cannot be opened', async () => {
   const failures: string[] = [];
   const wire = createActor(
     wireActor({
-      transport: { open: () => Promise.reject(new Error('port 5007 is taken')) },
+      transport: { open: () => Promise.reject(new Error('port 5007 is in use')) },
       clock: new VirtualClock(),
       logEnd: () => 0,
       timestamp: () => 0,
@@ -182,5 +186,5 @@ test('a transport that cannot be opened makes the node fail', async () => {
   );
   wire.start();
   await settle();
-  expect(failures).toEqual(['port 5007 is taken']);
+  expect(failures).toEqual(['port 5007 is in use']);
 });

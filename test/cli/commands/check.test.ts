@@ -1,4 +1,6 @@
-/** `greenwave check`: its text, and the conditions under which a model is verified. */
+/**
+ * Tests the output of `greenwave check`, and the conditions under which a model counts as verified.
+ */
 
 import { expect, test } from 'vitest';
 import { checkCommand } from '../../../cli/commands/check.ts';
@@ -30,49 +32,49 @@ const small: Model = {
 const run = (model: Model, options = {}) =>
   runModel(model, { ...options, clock: processClock }, () => {});
 
-test('a model is verified if it is exhausted and every required condition occurred, and its figures are shown', () => {
+test('a model is verified if the search is exhaustive and reaches every required condition, and its statistics are printed', () => {
   const checked = run(small);
   expect(isVerified(checked)).toBe(true);
   expect(titleText(checked)).toContain('0 crashes, 0 drops, 0 duplicates, 1 timeouts');
   expect(resultText(checked)).toMatch(
-    /exhausted: [\d,]+ states, [\d,]+ transitions, depth \d+, in [\d.]+ CPU-seconds \([\d,]+ states a CPU-second\)/,
+    /exhausted: [\d,]+ states, [\d,]+ transitions, depth \d+, in [\d.]+ CPU-seconds \([\d,]+ states per CPU-second\)/,
   );
-  expect(resultText(checked)).toContain('sometimes a claim is made');
+  expect(resultText(checked)).toContain('  reached: a claim is made');
 });
 
-test('a model in which a required condition never occurs is not verified', () => {
+test('a model is not verified if a required condition is never reached', () => {
   const checked = run({ ...small, sometimes: { 'pigs fly': () => false } });
   expect(checked.verdict).toBe('exhausted');
   expect(isVerified(checked)).toBe(false);
-  expect(resultText(checked)).toContain('never: pigs fly');
+  expect(resultText(checked)).toContain('never reached: pigs fly');
 });
 
-test('a model with more states than allowed is not verified', () => {
+test('a model is not verified if it exceeds the state limit', () => {
   const checked = run(small, { statesMax: 3 });
   expect(checked.verdict).toBe('capped');
   expect(isVerified(checked)).toBe(false);
 });
 
-test('a model whose size differs from the recorded one is reported', () => {
+test('a state count that differs from the recorded count is reported', () => {
   const before = { states: 7, transitions: 8, depth: 9 };
-  expect(resultText(run({ ...small, counts: before }))).toContain('it had 7 states and 8 trans');
-  expect(resultText(run(small))).not.toContain('it had');
+  expect(resultText(run({ ...small, counts: before }))).toContain('expected 7 states and 8 trans');
+  expect(resultText(run(small))).not.toContain('expected');
 });
 
-test('a counterexample is drawn', () => {
+test('a counterexample is printed as a diagram', () => {
   const checked = run({
     ...small,
-    stepProperties: [({ events }) => (events.length > 0 ? 'somebody hears something' : undefined)],
+    stepProperties: [({ events }) => (events.length > 0 ? 'an event was emitted' : undefined)],
   });
   expect(checked.verdict).toBe('violated');
   expect(isVerified(checked)).toBe(false);
-  expect(resultText(checked)).toContain('wrong: somebody hears something');
+  expect(resultText(checked)).toContain('violation: an event was emitted');
   expect(resultText(checked)).toContain('a timeout place');
 });
 
-test('an unknown model is rejected with a list of the known ones', async () => {
+test('an unknown model is rejected with a list of the available models', async () => {
   const args = ['nothing-of-the-kind'];
   await expect(checkCommand.parseAsync(args, { from: 'user' })).rejects.toThrow(
-    /no model nothing-of-the-kind; there are .*election/,
+    /unknown model nothing-of-the-kind; available models: .*election/,
   );
 });

@@ -1,4 +1,4 @@
-/** The files that `greenwave generate` writes. */
+/** Tests the files that `greenwave generate` writes. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ const generate = (...args: string[]) =>
   generateCommand.parseAsync([...args, '-o', folder], { from: 'user' });
 const chart = () => join(folder, 'chart.json');
 
-test('the coverage of one machine is added to that of the others', async () => {
+test('the coverage of a machine is merged into the existing coverage file', async () => {
   const machinesIn = () =>
     (JSON.parse(readFileSync(chart(), 'utf8')) as { machine: string }[]).map(
       ({ machine }) => machine,
@@ -32,14 +32,14 @@ test('the coverage of one machine is added to that of the others', async () => {
   expect(readdirSync(folder).sort()).toEqual(['arrivals.test.ts', 'chart.json', 'node.test.ts']);
 });
 
-test('a file that contains no coverage is not overwritten', async () => {
+test('a file that is not a coverage file is not overwritten', async () => {
   writeFileSync(chart(), 'a letter');
-  await expect(generate('node', '--chart', chart())).rejects.toThrow(/no chart of coverage/);
+  await expect(generate('node', '--chart', chart())).rejects.toThrow(/is not a coverage file/);
   expect(readFileSync(chart(), 'utf8')).toBe('a letter');
 });
 
-test('a place that cannot be written is reported before the work, not after it', async () => {
-  // The work would fail for another reason: there is no such module.
+test('an unwritable output path is reported before generation starts', async () => {
+  // The module does not exist, so generation would fail with a different error.
   const file = join(folder, 'file');
   writeFileSync(file, '');
   await expect(generate('./none.js', '--chart', folder)).rejects.toMatchObject({ code: 'EISDIR' });
@@ -49,7 +49,7 @@ test('a place that cannot be written is reported before the work, not after it',
   });
 });
 
-test('with --check stale files are named, and nothing is written', async () => {
+test('--check lists outdated files and writes nothing', async () => {
   const file = join(folder, 'node.test.ts');
   writeFileSync(file, 'old');
   await expect(generate('node', '--check')).rejects.toThrow(`not up to date: ${file}`);

@@ -1,5 +1,5 @@
 /**
- * Proves that `greenwave import` writes a complete district file, or reports what is wrong and
+ * Tests that `greenwave import` either writes a complete district file, or reports the error and
  * writes nothing.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ import {
   twoLights,
 } from '../../integrations/sumo/read-fixture.ts';
 
-tellLeftOut('the command on ingolstadt7 and cologne3');
+tellLeftOut('greenwave import of ingolstadt7 and cologne3');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -29,16 +29,16 @@ const network = fileURLToPath(
 
 const run = async (file: string, options: ImportArguments = {}) => {
   let text = '';
-  let told = '';
+  let stderr = '';
   await runImport(file, options, {
     text: (more) => {
       text += more;
     },
     told: (more) => {
-      told += more;
+      stderr += more;
     },
   });
-  return { text, told };
+  return { text, stderr };
 };
 
 const refused = (file: string, options: ImportArguments = {}) =>
@@ -48,17 +48,19 @@ const refused = (file: string, options: ImportArguments = {}) =>
   );
 
 describe('greenwave import', () => {
-  test('writes a district file that a node can be started with', async () => {
+  test('writes a valid district file', async () => {
     const output = join(folder, 'two.json');
-    const { text, told } = await run(network, { output, name: 'pair' });
+    const { text, stderr } = await run(network, { output, name: 'pair' });
     const district = readDistrict(output);
     expect(district.name).toBe('pair');
     expect(text).toBe('');
-    expect(told).toContain('warning: west program night phase 0 (GGgrGGG): lights foes');
-    expect(told).toContain(`pair: 2 intersections, 2 links, 1 warning, written to ${output}`);
+    expect(stderr).toContain(
+      'warning: west program night phase 0 (GGgrGGG): gives green to conflicting links',
+    );
+    expect(stderr).toContain(`pair: 2 intersections, 2 links, 1 warning, written to ${output}`);
   });
 
-  test('gives people time to walk across, or with --as-filed what the program leaves them', async () => {
+  test('extends the pedestrian clearance to the crossing time, unless --as-filed is given', async () => {
     const hasty = join(folder, 'hasty.net.xml');
     const state = (lengthS: number, lit: string) => `<phase duration="${lengthS}" state="${lit}"/>`;
     const phases = state(30, 'GGGrr') + state(3, 'yyyrr') + state(9, 'rrrGr') + state(4, 'rrrrr');
@@ -73,7 +75,7 @@ describe('greenwave import', () => {
     expect(await clearanceS({ asFiled: true })).toBe(4);
   });
 
-  test('takes a scenario, whose additional files have other programs than its network', async () => {
+  test('imports a scenario whose additional files override the programs of its network', async () => {
     writeFileSync(join(folder, 'two.net.xml'), twoLights);
     const state = (greenS: number, lit: string) => `<phase duration="${greenS}" state="${lit}"/>`;
     const phases = state(31, 'GGGrr') + state(3, 'yyyrr') + state(9, 'rrrGr') + state(8, 'rrrrr');
@@ -89,11 +91,11 @@ describe('greenwave import', () => {
     }
     writeFileSync(join(folder, 'lost.sumocfg'), configuration.replace('two.net', 'lost.net'));
     expect(await refused(join(folder, 'lost.sumocfg'))).toBe(
-      `OperatorError: there is no file ${join(folder, 'lost.net.xml')}`,
+      `OperatorError: ${join(folder, 'lost.net.xml')} does not exist`,
     );
   });
 
-  test('formats for people: no line is long, and a pair stands on one line', async () => {
+  test('formats the file for readability, with short lines and each pair on one line', async () => {
     const { text } = await run(network);
     const lines = text.split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
@@ -101,7 +103,7 @@ describe('greenwave import', () => {
     expect(JSON.parse(text)).toMatchObject({ name: 'two-lights', expect: 2 });
   });
 
-  test('writes the whole timing contract, so that nothing depends on a default', async () => {
+  test('writes the complete timing configuration, so that nothing depends on defaults', async () => {
     const { text } = await run(network);
     const { timing, discovery } = JSON.parse(text);
     expect(timing).toMatchObject({ heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000 });
@@ -109,8 +111,8 @@ describe('greenwave import', () => {
   });
 
   test('prints the summary as one line of JSON', async () => {
-    const { text, told } = await run(network, { output: join(folder, 'json.json'), json: true });
-    expect(told).toBe('');
+    const { text, stderr } = await run(network, { output: join(folder, 'json.json'), json: true });
+    expect(stderr).toBe('');
     expect(text.trim().split('\n')).toHaveLength(1);
     expect(JSON.parse(text)).toMatchObject({
       name: 'two-lights',
@@ -123,7 +125,7 @@ describe('greenwave import', () => {
     });
   });
 
-  test('accepts the operator’s times', async () => {
+  test('applies the times given as options', async () => {
     const { text } = await run(network, { amber: '2', redClearance: '1', minGreen: '7' });
     expect(JSON.parse(text).intersections[0].groups[0]).toMatchObject({
       amberS: 2,
@@ -133,30 +135,30 @@ describe('greenwave import', () => {
   });
 
   test.each<[ImportArguments, string]>([
-    [{ amber: 'three' }, '--amber must be from 0.1 to 600 seconds, but is “three”'],
+    [{ amber: 'three' }, '--amber must be between 0.1 and 600 seconds, but is “three”'],
     [{ amber: '0' }, '--amber must be'],
-    [{ redClearance: '-1' }, '--red-clearance must be from 0 to 60 seconds, but is “-1”'],
+    [{ redClearance: '-1' }, '--red-clearance must be between 0 and 60 seconds, but is “-1”'],
     [{ minGreen: '' }, '--min-green must be'],
-    [{ json: true }, '--json needs -o FILE'],
+    [{ json: true }, '--json requires -o FILE'],
   ])('rejects %j', async (options, message) => {
     expect(await refused(network, options)).toContain(`OperatorError: ${message}`);
   });
 
-  test('reports what is wrong with the file, and writes nothing', async () => {
+  test('reports an invalid file and writes nothing', async () => {
     const broken = join(folder, 'broken.net.xml');
     const output = join(folder, 'broken.json');
     writeFileSync(broken, twoLights.slice(0, twoLights.indexOf('<request')));
     expect(await refused(broken, { output })).toMatch(
-      /^OperatorError: .*broken\.net\.xml: line \d+: the file is cut off, inside <junction>; nothing was imported$/,
+      /^OperatorError: .*broken\.net\.xml: line \d+: the file is truncated inside <junction>; nothing was imported$/,
     );
     expect(existsSync(output)).toBe(false);
-    expect(await refused(join(folder, 'none.net.xml'))).toContain('there is no file');
+    expect(await refused(join(folder, 'none.net.xml'))).toContain('does not exist');
     expect(await refused(network, { output: join(folder, 'no', 'such') })).toContain(
-      'cannot be written: there is no such folder',
+      'cannot be written: no such directory',
     );
   });
 
-  test('has the options that its help names', () => {
+  test('has the documented options', () => {
     expect(importCommand.name()).toBe('import');
     expect(importCommand.options.map(({ long }) => long)).toEqual([
       '--output',
@@ -176,16 +178,16 @@ describe.skipIf(!hasScenarios).each<[Scenario, number]>([
   ['ingolstadt7', 7],
   ['cologne3', 3],
 ])('greenwave import of %s', (name, count) => {
-  test('writes a district file that a node can be started with', async () => {
+  test('writes a valid district file', async () => {
     const output = join(folder, `${name}.json`);
-    const { told } = await run(scenarioFile(name), { output, amber: '3', minGreen: '5' });
+    const { stderr } = await run(scenarioFile(name), { output, amber: '3', minGreen: '5' });
     expect(readDistrict(output).intersections).toHaveLength(count);
-    expect(told).toContain(`${name}: ${count} intersections`);
+    expect(stderr).toContain(`${name}: ${count} intersections`);
     expect(JSON.parse(readFileSync(output, 'utf8')).expect).toBe(count);
   });
 });
 
-describe('greenwave import of several files of Synchro', () => {
+describe('greenwave import of several Synchro files', () => {
   const morning = fileURLToPath(
     new URL('../../integrations/synchro/main-street.csv', import.meta.url),
   );
@@ -196,42 +198,46 @@ describe('greenwave import of several files of Synchro', () => {
   };
   const plansIn = (text: string) => (JSON.parse(text) as DistrictFile).plans ?? [];
 
-  test('makes a plan of each, with the name of its file', async () => {
+  test('creates one plan per file, named after the file', async () => {
     const evening = filed
       .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
       .replace('Offset,2,40', 'Offset,2,55');
-    const { text, told } = await run(morning, beside('PM peak.csv', evening));
+    const { text, stderr } = await run(morning, beside('PM peak.csv', evening));
     expect(plansIn(text)).toMatchObject([
       { id: 'main-street', cycleS: 90, intersections: [{ offsetS: 12.5 }, { offsetS: 40 }] },
       { id: 'PM peak', cycleS: 100, intersections: [{ offsetS: 12.5 }, { offsetS: 55 }] },
     ]);
-    expect(told).toContain('plan PM peak: cycle 100 s, 2 of 2 intersections');
+    expect(stderr).toContain('plan PM peak: cycle 100 s, 2 of 2 intersections');
   });
 
-  test('numbers files of one name', async () => {
+  test('numbers the plans of files with the same name', async () => {
     const { text } = await run(morning, beside('main-street.csv', filed));
     expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
   });
 
-  test('takes a plan whose file lacks a turn', async () => {
-    const { told } = await run(
+  test('accepts a plan whose file omits a turning movement', async () => {
+    const { stderr } = await run(
       morning,
       beside('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
     );
-    expect(told).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
+    expect(stderr).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
   });
 
-  test('gives no street the split of another that has its phase there', async () => {
+  test('omits an intersection whose phases serve different movements than in the first plan', async () => {
     const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
-    const { told } = await run(morning, beside('PM.csv', swapped));
-    expect(told).toContain('timing plan PM: lacks 2: their phases serve other movements');
+    const { stderr } = await run(morning, beside('PM.csv', swapped));
+    expect(stderr).toContain('timing plan PM: omits 2: their phases serve different movements');
   });
 
   test.each([
     ['PM.csv', 'PM.csv: node 1 has no BRP', filed.replace(/^BRP.*$/gm, '')],
     ['Timing.csv', 'export all tables into one UTDF file', 'Timing Plans\nPLANID,INTID,S1,CL\n'],
-    ['town.json', 'town.json is none; name one file, and the output with -o', '{}'],
-  ])('says what is wrong with %s', async (name, message, text) => {
+    [
+      'town.json',
+      'town.json is not a UTDF file; specify one input file, and set the output file with -o',
+      '{}',
+    ],
+  ])('reports the error in %s', async (name, message, text) => {
     expect(await refused(morning, beside(name, text))).toContain(message);
   });
 });

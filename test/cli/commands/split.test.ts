@@ -1,4 +1,7 @@
-/** Proves that `greenwave split` writes districts, and that a city is refused by whoever runs it. */
+/**
+ * Tests that `greenwave split` writes valid district files, and that an oversized city file is
+ * rejected as a district.
+ */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,37 +16,37 @@ const folder = mkdtempSync(join(tmpdir(), 'greenwave-split-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const captured = () => {
-  const heard = { text: '', told: '' };
-  const outlet = {
+  const printed = { text: '', stderr: '' };
+  const writer = {
     text: (more: string) => {
-      heard.text += more;
+      printed.text += more;
     },
     told: (more: string) => {
-      heard.told += more;
+      printed.stderr += more;
     },
   };
-  return { heard, outlet };
+  return { printed, writer };
 };
 
 const arterial = installed('districts/arterial.json');
 
-test('each district is a file that a node can be started with', () => {
+test('each district is written as a valid district file', () => {
   const output = join(folder, 'arterial');
-  const { heard, outlet } = captured();
-  runSplit(arterial, { output, most: 4 }, outlet);
+  const { printed, writer } = captured();
+  runSplit(arterial, { output, most: 4 }, writer);
   const files = readdirSync(output);
   expect(files).toEqual(['arterial-1.json', 'arterial-2.json']);
   const districts = files.map((file) => readDistrict(join(output, file)));
   expect(districts.flatMap(({ intersections }) => intersections)).toHaveLength(6);
-  expect(heard.text).toBe('');
-  expect(heard.told).toContain(`2 districts of 3 intersections, written to ${output}`);
+  expect(printed.text).toBe('');
+  expect(printed.stderr).toContain(`2 districts of 3 intersections, written to ${output}`);
 });
 
-test('the summary can be one line of JSON', () => {
-  const { heard, outlet } = captured();
-  runSplit(arterial, { output: join(folder, 'json'), most: 4, json: true }, outlet);
-  expect(heard.told).toBe('');
-  expect(JSON.parse(heard.text)).toMatchObject({
+test('--json prints the summary as one line of JSON', () => {
+  const { printed, writer } = captured();
+  runSplit(arterial, { output: join(folder, 'json'), most: 4, json: true }, writer);
+  expect(printed.stderr).toBe('');
+  expect(JSON.parse(printed.text)).toMatchObject({
     city: 'arterial',
     districts: [
       { name: 'arterial-1', intersections: 3, neighbours: ['arterial-2'] },
@@ -52,30 +55,30 @@ test('the summary can be one line of JSON', () => {
   });
 });
 
-test('files of another split are not mixed with the new ones', () => {
+test('an output directory that contains files from a different split is rejected', () => {
   const output = join(folder, 'again');
-  const { outlet } = captured();
-  runSplit(arterial, { output, most: 2 }, outlet);
+  const { writer } = captured();
+  runSplit(arterial, { output, most: 2 }, writer);
   const before = readdirSync(output);
-  expect(() => runSplit(arterial, { output, most: 4 }, outlet)).toThrow(
-    'remove the files of the last split',
+  expect(() => runSplit(arterial, { output, most: 4 }, writer)).toThrow(
+    'remove the files of the previous split',
   );
   expect(readdirSync(output)).toEqual(before);
 });
 
-test('a city is imported, refused by whoever runs it, and cut', async () => {
+test('a city can be imported and split, but is rejected as a district', async () => {
   const count = 1100;
   const city = join(folder, 'city.csv');
   writeFileSync(city, streetOf(count));
   const output = join(folder, 'city.json');
-  const { heard, outlet } = captured();
-  await runImport(city, { output }, outlet);
-  expect(heard.told).toContain(`cut the city next (greenwave split ${output} -o FOLDER)`);
+  const { printed, writer } = captured();
+  await runImport(city, { output }, writer);
+  expect(printed.stderr).toContain(`split the city with: greenwave split ${output} -o FOLDER`);
   expect(() => readDistrict(output)).toThrow(
-    `has ${count}, and a district at most 1000; cut the city: greenwave split CITY.json -o FOLDER`,
+    `has ${count} entries, but a district may have at most 1000; split the city: greenwave split CITY.json -o FOLDER`,
   );
   expect(readCity(output).intersections).toHaveLength(count);
-  runSplit(output, { output: join(folder, 'city') }, outlet);
+  runSplit(output, { output: join(folder, 'city') }, writer);
   const districts = readdirSync(join(folder, 'city'));
   expect(districts).toHaveLength(12);
   expect(readDistrict(join(folder, 'city', districts[0] ?? '')).intersections.length).toBeLessThan(
@@ -83,7 +86,7 @@ test('a city is imported, refused by whoever runs it, and cut', async () => {
   );
 });
 
-/** A long street with a signal every 100 m, as Synchro writes it. */
+/** Generates a Synchro UTDF file for a long street with a signal every 100 m. */
 const streetOf = (count: number): string => {
   const nodes = Array.from({ length: count }, (_, k) => k + 1);
   const each = (line: (node: number) => string) => nodes.map(line).join('\n');

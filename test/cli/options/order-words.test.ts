@@ -1,4 +1,6 @@
-/** How `greenwave order` reads its words, and what it says of those that make no sense. */
+/**
+ * Tests how `greenwave order` parses its arguments, and its error messages for invalid arguments.
+ */
 import { expect, test } from 'vitest';
 import { readOrderWords } from '../../../cli/options/order-words.ts';
 import { shippedDistrict } from '../../../runtime/files/district-file.ts';
@@ -32,20 +34,23 @@ test.each([
     'a3 input call:N normal',
     { intersection: 'a3', wish: { order: 'input', of: 'call:N' }, file: shippedDistrict },
   ],
-])('greenwave order %s', (line, expected) => {
+])('greenwave order %s is parsed', (line, expected) => {
   expect(read(line)).toEqual(expected);
 });
 
 test.each([
-  ['a3', 'say what it is to do: one of flash, dark, fixed, normal, stage, sensor, input, output'],
-  ['a3 town.json', 'say what it is to do'],
-  ['a3 flsh', 'there is no order flsh: one of flash'],
-  ['a3 stage town.json', 'after stage come STAGE, then the district file if need be, or --next'],
-  ['a3 flash --next', '--next goes with stage alone'],
-  ['--all stage s1', 'stage is for one intersection: name it, and leave out --all'],
-  ['a3 sensor e1', 'after sensor come SENSOR, then occupied, empty or normal'],
-  ['a3 sensor e1 on', '"on" is none of occupied, empty, normal'],
-  ['a3 flash town.json more', 'after flash come the district file if need be'],
-])('greenwave order %s is refused', (line, reason) => {
+  ['a3', 'missing order; expected one of flash, dark, fixed, normal, stage, sensor, input, output'],
+  ['a3 town.json', 'missing order'],
+  ['a3 flsh', 'unknown order flsh; expected one of flash'],
+  ['a3 stage town.json', 'stage expects STAGE, then an optional district file, or --next'],
+  ['a3 flash --next', '--next can only be used with stage'],
+  [
+    '--all stage s1',
+    'stage applies to a single intersection; specify the intersection and remove --all',
+  ],
+  ['a3 sensor e1', 'sensor expects SENSOR, then occupied, empty or normal'],
+  ['a3 sensor e1 on', 'invalid value "on"; expected one of occupied, empty, normal'],
+  ['a3 flash town.json more', 'flash expects an optional district file'],
+])('greenwave order %s is rejected', (line, reason) => {
   expect(() => read(line)).toThrow(reason);
 });

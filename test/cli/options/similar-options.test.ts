@@ -1,4 +1,4 @@
-/** An unknown option is answered with one that could be meant, or with none. */
+/** Tests which similar options are suggested for an unknown option. */
 import { expect, test } from 'vitest';
 import { upCommand } from '../../../cli/commands/up.ts';
 import { similarOptions } from '../../../cli/options/similar-options.ts';
@@ -13,6 +13,6 @@ test.each([
   ['--sed', ['--seed']],
   ['--folder', []],
   ['--keep', []],
-])('%s of `greenwave up` is taken for %j', (typed, meant) => {
+])('the suggestions for %s in `greenwave up` are %j', (typed, meant) => {
   expect(similarOptions(typed, options).sort()).toEqual([...meant].sort());
 });

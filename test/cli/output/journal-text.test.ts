@@ -1,4 +1,7 @@
-/** Journal lines as terminals print them: the time of day, and advice for rejections. */
+/**
+ * Tests how journal lines are formatted for the terminal: the time of day, and advice for
+ * rejections.
+ */
 import { expect, test } from 'vitest';
 import { textOf, timeOfDay } from '../../../cli/output/journal-text.ts';
 
@@ -9,11 +12,11 @@ test.each([
   [120, '02:30:59.007+02:00'],
   [-210, '21:00:59.007-03:30'],
   [345, '06:15:59.007+05:45'],
-])('with an offset of %i minutes it is %s', (offsetM, text) => {
+])('with a UTC offset of %i minutes, the time is printed as %s', (offsetM, text) => {
   expect(timeOfDay(instant, offsetM)).toBe(text);
 });
 
-test('by default it is the local time of this host', () => {
+test('the time is printed in the host’s time zone by default', () => {
   const [date, time] = [new Date(instant), timeOfDay(instant)];
   const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()]
     .map((part) => `${part}`.padStart(2, '0'))
@@ -21,12 +24,17 @@ test('by default it is the local time of this host', () => {
   expect(Date.parse(`${day}T${time}`)).toBe(instant);
 });
 
-test('the two hours of the night in which daylight saving time ends can be told apart', () => {
+test('times in the repeated hour at the end of daylight saving time are distinguishable', () => {
   expect(timeOfDay(instant, 120)).not.toBe(timeOfDay(instant + 3_600_000, 60));
 });
 
-test('advice for a contract mismatch depends on the code, not on the wording', () => {
-  const line = { t: 0, node: 'n1', kind: 'refused', reason: 'another contract' } as const;
+test('the advice for a cluster configuration mismatch depends on the code, not on the reason text', () => {
+  const line = {
+    t: 0,
+    node: 'n1',
+    kind: 'refused',
+    reason: 'a different cluster configuration',
+  } as const;
   expect(textOf({ ...line, reason: 'any wording', code: 'contractMismatch' })).toContain(
     'district file',
   );

@@ -1,4 +1,4 @@
-/** How `greenwave status` writes when signals turn green. */
+/** Tests how `greenwave status` formats the predicted times to green. */
 
 import { expect, test } from 'vitest';
 import { timesToGreen } from '../../../cli/output/times-to-green.ts';
@@ -21,10 +21,10 @@ const forecast: readonly GroupForecast[] = [
   { group: 'walk', isGreen: false },
 ];
 
-test('who waits is named in order, and what is not certain is called so', () => {
+test('waiting signal groups are listed earliest first, and uncertain times are marked', () => {
   expect(timesToGreen(forecast)).toBe('E-l W-l 9 s, S after 12 s, N about 24 s');
 });
 
-test('time passes for all instants, and no time is negative', () => {
+test('elapsed time is subtracted from every prediction, and no time is negative', () => {
   expect(timesToGreen(afterMs(forecast, 10_000))).toBe('E-l W-l 0 s, S after 2 s, N about 14 s');
 });

@@ -1,6 +1,6 @@
 /**
- * The faults that the page causes in a live district's network, as they are sent to the node
- * processes.
+ * Tests how network faults injected from the web UI are sent to the node processes of a live
+ * district.
  */
 import type { ChildProcess } from 'node:child_process';
 import { expect, test } from 'vitest';
@@ -10,14 +10,16 @@ import type { InjectedFaults } from '../../../runtime/fault-injection.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
-/** Three processes that keep the last message they were sent. */
+/**
+ * Creates a fault controller with three fake processes that record the last message they received.
+ */
 const district = () => {
-  const told = new Map<string, InjectedFaults>();
+  const sent = new Map<string, InjectedFaults>();
   const notes: string[] = [];
   const child = (node: string) =>
     ({
       connected: true,
-      send: (word: InjectedFaults) => told.set(node, word),
+      send: (word: InjectedFaults) => sent.set(node, word),
     }) as unknown as ChildProcess;
   const network = new FaultController({
     nodes,
@@ -29,8 +31,8 @@ const district = () => {
     network.hear(opened(node, 6000 + k));
   }
   const cutFrom = (node: string) =>
-    told.get(node)?.peers.flatMap((peer) => (peer.isCut ? [peer.node] : []));
-  return { network, told, notes, cutFrom };
+    sent.get(node)?.peers.flatMap((peer) => (peer.isCut ? [peer.node] : []));
+  return { network, sent, notes, cutFrom };
 };
 
 const opened = (node: string, port: number): JournalLine => ({
@@ -40,11 +42,11 @@ const opened = (node: string, port: number): JournalLine => ({
   event: { type: 'wire.opened', host: '127.0.0.1', port },
 });
 
-test("both ends of a cut link learn of the cut, with the other's address, and of its end", () => {
-  const { network, told, notes, cutFrom } = district();
+test('both ends of a link are notified, with the peer’s address, when the link is cut and when it is restored', () => {
+  const { network, sent, notes, cutFrom } = district();
   network.act({ kind: 'cut', from: 'n1', to: 'n2' });
   const peer = { isCut: true, slowMs: 0 };
-  expect(told.get('n1')?.peers).toEqual([
+  expect(sent.get('n1')?.peers).toEqual([
     { ...peer, node: 'n2', address: { host: '127.0.0.1', port: 6001 } },
   ]);
   expect(nodes.map(cutFrom)).toEqual([['n2'], ['n1'], []]);
@@ -53,7 +55,7 @@ test("both ends of a cut link learn of the cut, with the other's address, and of
   expect(notes.slice(0, 2)).toEqual(['cut n1 → n2', 'cut n2 → n1']);
 });
 
-test('a partition separates each side from the others, and from nodes that are not named, until it is healed', () => {
+test('a partition isolates each side from all other nodes, including unlisted ones, until it is healed', () => {
   const { network, cutFrom } = district();
   network.act({ kind: 'partition', sides: [['n2']] });
   expect(nodes.map(cutFrom)).toEqual([['n2'], ['n1', 'n3'], ['n2']]);
@@ -62,25 +64,28 @@ test('a partition separates each side from the others, and from nodes that are n
   expect(nodes.map(cutFrom)).toEqual([[], [], []]);
 });
 
-test('a restarted node gets the present faults, and the others its new address', () => {
-  const { network, told } = district();
+test('a restarted node receives the current faults, and its peers receive its new address', () => {
+  const { network, sent } = district();
   network.act({ kind: 'cut', from: 'n1', to: 'n2' });
   network.act({ kind: 'drift', node: 'n2', ppm: 2000 });
-  told.clear();
+  sent.clear();
   network.started('n2');
-  expect(told.get('n2')).toMatchObject({ driftPpm: 2000, peers: [{ node: 'n1', isCut: true }] });
+  expect(sent.get('n2')).toMatchObject({ driftPpm: 2000, peers: [{ node: 'n1', isCut: true }] });
   network.hear(opened('n2', 6009));
-  expect(told.get('n1')?.peers).toMatchObject([{ node: 'n2', address: { port: 6009 } }]);
+  expect(sent.get('n1')?.peers).toMatchObject([{ node: 'n2', address: { port: 6009 } }]);
 });
 
 test.each([
-  [{ kind: 'cut', from: 'n1', to: 'stranger' }, 'no node stranger was started here'],
-  [{ kind: 'slow', from: 'n1', to: 'n1', byMs: 5 }, 'a link needs two nodes'],
-  [{ kind: 'partition', sides: [['n1'], ['n1', 'n2']] }, 'a node is on one side only'],
-  [{ kind: 'drift', node: 'lamps', ppm: 5 }, 'no node lamps was started here'],
-] as const)('%j is rejected, and no node is informed', (action, why) => {
-  const { network, told, notes } = district();
-  told.clear();
+  [{ kind: 'cut', from: 'n1', to: 'n9' }, 'node n9 is not managed by this process'],
+  [{ kind: 'slow', from: 'n1', to: 'n1', byMs: 5 }, 'a link requires two different nodes'],
+  [
+    { kind: 'partition', sides: [['n1'], ['n1', 'n2']] },
+    'a node cannot be on more than one side of a partition',
+  ],
+  [{ kind: 'drift', node: 'lamps', ppm: 5 }, 'node lamps is not managed by this process'],
+] as const)('%j is rejected, and no node is notified', (action, why) => {
+  const { network, sent, notes } = district();
+  sent.clear();
   expect(() => network.act(action as never)).toThrow(why);
-  expect([told.size, notes]).toEqual([0, []]);
+  expect([sent.size, notes]).toEqual([0, []]);
 });

@@ -1,4 +1,7 @@
-/** District and key files as people and their editors save them are read alike, or the cause is named. */
+/**
+ * Tests that district and key files are read identically in the encodings and styles that editors
+ * produce, or are rejected with the cause.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,11 +18,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 const SAVED: readonly (readonly [string, (text: string) => Buffer])[] = [
   ['in UTF-8 with a byte order mark', (text) => Buffer.from(`\ufeff${text}`)],
-  ['in UTF-16, as Windows does', (text) => utf16(`\ufeff${text}`)],
-  ['in UTF-16 with the other byte order', (text) => utf16(`\ufeff${text}`).swap16()],
-  ['in UTF-16 without a byte order mark', utf16],
-  ['in UTF-16 with the other byte order, without a mark', (text) => utf16(text).swap16()],
-  ['with line ends of Windows', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
+  ['in UTF-16LE with a byte order mark', (text) => utf16(`\ufeff${text}`)],
+  ['in UTF-16BE with a byte order mark', (text) => utf16(`\ufeff${text}`).swap16()],
+  ['in UTF-16LE without a byte order mark', utf16],
+  ['in UTF-16BE without a byte order mark', (text) => utf16(text).swap16()],
+  ['with Windows line endings', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
   [
     'with trailing commas',
     (text) => Buffer.from(text.replaceAll(/(?<=[\]}"\w])\n/g, ',\n').replace(/,\s*$/, '')),
@@ -32,8 +35,8 @@ const town: DistrictFile = {
   intersections: [{ ...crossing(), id: 'Süd', node: 'n1' }],
 };
 
-describe.each(SAVED)('a file that was saved %s', (_, save) => {
-  test('gives the same district', () => {
+describe.each(SAVED)('a file saved %s', (_, save) => {
+  test('yields the same district', () => {
     const file = join(folder, 'town.json');
     const text = JSON.stringify(town, null, 2);
     writeFileSync(file, text);
@@ -43,7 +46,7 @@ describe.each(SAVED)('a file that was saved %s', (_, save) => {
     expect(readDistrict(file)).toEqual(district);
   });
 
-  test('gives the same keys', () => {
+  test('yields the same keys', () => {
     const file = join(mkdtempSync(join(folder, 'keys-')), 'town.key');
     makeKeys(file, true);
     const keys = readKeyFile(file);
@@ -53,23 +56,31 @@ describe.each(SAVED)('a file that was saved %s', (_, save) => {
 });
 
 test.each([
-  ['Windows-1252', [0xfc], 'in Windows-1252, line 2 has “ü” there. Save it as UTF-8'],
-  ['Windows-1252, with a sign that Latin-1 lacks', [0x8a], 'line 2 has “Š” there'],
-  ['UTF-8 that was cut', [0xc3], 'another code page; in Windows-1252, line 2 has “Ã” there'],
-])('a file in %s is not read with wrong names', (_, bytes, cause) => {
+  ['Windows-1252', [0xfc], 'line 2 contains a byte that is “ü” in Windows-1252. Save it as UTF-8'],
+  [
+    'Windows-1252 with a character that is not in Latin-1',
+    [0x8a],
+    'line 2 contains a byte that is “Š”',
+  ],
+  [
+    'truncated UTF-8',
+    [0xc3],
+    'not encoded in UTF-8: line 2 contains a byte that is “Ã” in Windows-1252',
+  ],
+])('a file in %s is rejected instead of being decoded incorrectly', (_, bytes, cause) => {
   const file = join(folder, 'legacy.json');
   writeFileSync(
     file,
     Buffer.concat([Buffer.from('{\n "name": "'), Buffer.from(bytes), Buffer.from('"}')]),
   );
-  expect(() => readDistrict(file)).toThrow(`${file}: it is not saved as UTF-8`);
+  expect(() => readDistrict(file)).toThrow(`${file}: the file is not encoded in UTF-8`);
   expect(() => readDistrict(file)).toThrow(cause);
 });
 
-test('a file in UTF-32 is named as such', () => {
+test('a UTF-32 file is rejected with the name of its encoding', () => {
   const file = join(folder, 'wide.json');
   writeFileSync(file, Buffer.from([0xff, 0xfe, 0, 0, 0x7b, 0, 0, 0, 0x7d, 0, 0, 0]));
   expect(() => readDistrict(file)).toThrow(
-    `${file}: its encoding (UTF-32) is not supported; save it as UTF-8`,
+    `${file}: unsupported encoding (UTF-32); save the file as UTF-8`,
   );
 });

@@ -1,4 +1,4 @@
-/** The published schemas match what the code checks. */
+/** Tests that the published JSON Schemas match the schemas in the code. */
 import { readFileSync } from 'node:fs';
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Key files: only their owner can read them, and errors never show a secret. */
+/**
+ * Tests the creation, rotation and validation of key files. Only the owner may read a key file, and
+ * error messages never contain a secret.
+ */
 import {
   chmodSync,
   chownSync,
@@ -41,7 +44,7 @@ const put = (content: unknown): string => {
 };
 
 describe('greenwave key', () => {
-  test('creates a file for nodes and one for operators, readable by their owner alone', () => {
+  test('creates a node key file and an operator key file that only their owner can read', () => {
     const { node, operator } = pair();
     expect(operator).toBe(node.replace('.key', '.operator.key'));
     for (const file of [node, operator]) expect(statSync(file).mode & 0o777).toBe(0o600);
@@ -52,11 +55,11 @@ describe('greenwave key', () => {
     expect(contentOf(node).operator).not.toHaveProperty('private');
   });
 
-  test('overwrites nothing', () => {
+  test('never overwrites an existing file', () => {
     const { node } = pair();
     const before = readFileSync(node);
-    expect(() => makeKeys(node, true)).toThrow('is there already');
-    expect(() => makeKeys(node, false)).toThrow('is there already');
+    expect(() => makeKeys(node, true)).toThrow('already exists');
+    expect(() => makeKeys(node, false)).toThrow('already exists');
     expect(readFileSync(node)).toEqual(before);
   });
 
@@ -66,8 +69,8 @@ describe('greenwave key', () => {
   });
 });
 
-describe('a rotation', () => {
-  test('takes three steps, and after each of them hosts that are one step apart understand each other', () => {
+describe('a key rotation', () => {
+  test('has three steps, and hosts that are one step apart can authenticate each other', () => {
     const { node, operator } = pair();
     const rings = [ringOf(node)];
     for (const step of [1, 2, 3]) {
@@ -85,9 +88,9 @@ describe('a rotation', () => {
     expect(rotate([node, operator]).step).toBe(1);
   });
 
-  test('changes all files, or none', () => {
+  test('changes either all files or none', () => {
     const [one, other] = [pair(), pair()];
-    expect(() => rotate([one.node, other.node])).toThrow('hold other keys');
+    expect(() => rotate([one.node, other.node])).toThrow('contain different keys');
     const before = contentOf(one.operator);
     rotate([one.node, one.operator]);
     writeFileSync(one.operator, JSON.stringify(before));
@@ -108,7 +111,7 @@ describe('a rotation', () => {
     expect(readFileSync(node)).toEqual(before);
   });
 
-  test.skipIf(process.getuid?.() !== 0)('by root leaves files to their owners', () => {
+  test.skipIf(process.getuid?.() !== 0)('preserves file ownership when run by root', () => {
     const { node, operator } = pair();
     chownSync(node, 4711, 4712);
     rotate([node, operator]);
@@ -117,7 +120,7 @@ describe('a rotation', () => {
     expect(statSync(operator).uid).toBe(0);
   });
 
-  test('that went on without the operators can be repaired: they sign as before', () => {
+  test('that missed the operator key file can be repaired, and the operator key remains valid', () => {
     const { node, operator } = pair();
     const former = contentOf(operator);
     for (const _ of [1, 2, 3]) rotate([node, operator]);
@@ -133,20 +136,20 @@ describe('a rotation', () => {
     expect(() => repair(node, [other.operator])).toThrow('belongs to another district');
   });
 
-  test('is refused without the file of the operators, who would be locked out', () => {
+  test('is rejected without the operator key file, because operators would be locked out', () => {
     const { node, operator } = pair();
     const before = contentOf(node);
     expect(() => rotate([node])).toThrow(`greenwave key rotate ${node} ${operator}`);
     expect(contentOf(node)).toEqual(before);
   });
 
-  test('needs no other file where operators have no key of their own', () => {
+  test('needs only one file if there is no separate operator key', () => {
     const node = newFile();
     makeKeys(node, false);
     expect(rotate([node]).step).toBe(1);
   });
 
-  test('is picked up by running processes; a wrong file changes nothing', async () => {
+  test('is picked up by running processes, which keep their keys if the file is rejected', async () => {
     const { node, operator } = pair();
     const ring = ringOf(node);
     const told: string[] = [];
@@ -162,32 +165,32 @@ describe('a rotation', () => {
     rotate([node, operator]);
     await next();
     expect(told[0]).toMatch(
-      /has taken the keys of .*: [0-9a-f]{8} \(seal\), [0-9a-f]{8} \(accept\)/,
+      /reloaded the keys from .*: [0-9a-f]{8} \(seal\), [0-9a-f]{8} \(accept\)/,
     );
     const sealed = ring.seal(message, 'node');
     chmodSync(node, 0o644);
     await next();
-    expect(told[1]).toMatch(/keeps the keys it has: .* may be read or written by others/);
+    expect(told[1]).toMatch(/keeping the current keys: .* is accessible to other users/);
     expect(ring.open(sealed)).toEqual({ by: 'node' });
     stop();
   });
 });
 
 describe('a key file is rejected', () => {
-  test.each([0o640, 0o604, 0o620, 0o644, 0o666])('when its mode is %o', (mode) => {
+  test.each([0o640, 0o604, 0o620, 0o644, 0o666])('if its mode is %o', (mode) => {
     const { node } = pair();
     chmodSync(node, mode);
-    expect(() => readKeyFile(node)).toThrow(/may be read or written by others .*chmod 600/);
+    expect(() => readKeyFile(node)).toThrow(/is accessible to other users .*chmod 600/);
   });
 
   const whole = (): KeyFile => contentOf(pair().node);
   test.each([
     [
-      'no JSON',
+      'invalid JSON',
       (): unknown => 'secret-word',
-      /:1:1 is not valid JSON: text must be in double quotes$/,
+      /:1:1 is not valid JSON: strings must be in double quotes$/,
     ],
-    ['no object', (): unknown => [], /1 problem.*\n.*object/],
+    ['a value that is not an object', (): unknown => [], /1 problem.*\n.*object/],
     [
       'a short secret',
       () => {
@@ -197,20 +200,20 @@ describe('a key file is rejected', () => {
       /district\[0\]\.secret/,
     ],
     [
-      'a name of another secret',
+      'an id that does not match the secret',
       () => {
         const file = whole();
         return { ...file, district: [{ ...file.district[0], id: '00000000' }] };
       },
-      /district\[0\]\.id: is not the name of this secret/,
+      /district\[0\]\.id: does not match the secret/,
     ],
     [
-      'two that seal',
+      'two keys with the use `seal`',
       () => {
         const [one, other] = [whole(), whole()];
         return { district: [...one.district, ...other.district] };
       },
-      /exactly one key must be for `seal`/,
+      /exactly one key must have "use": "seal"/,
     ],
     [
       'three keys',
@@ -218,7 +221,7 @@ describe('a key file is rejected', () => {
       /district/,
     ],
     [
-      'keys of two operators',
+      'mismatched public and private operator keys',
       () => {
         const [one, other] = [pair(), pair()];
         const { operator } = contentOf(one.operator);
@@ -227,10 +230,10 @@ describe('a key file is rejected', () => {
           operator: { ...operator, public: contentOf(other.operator).operator?.public },
         };
       },
-      /its two keys do not belong together/,
+      /the public and private keys do not match/,
     ],
-    ['what nobody asked for', () => ({ ...whole(), zork: 'secret-word' }), /zork|additional/],
-  ] as const)('for %s, and no secret is shown', (_, content, reason) => {
+    ['an unknown property', () => ({ ...whole(), zork: 'secret-word' }), /zork|additional/],
+  ] as const)('if it contains %s, and the error reveals no secret', (_, content, reason) => {
     const file = put(content());
     let told = '';
     try {
@@ -245,29 +248,29 @@ describe('a key file is rejected', () => {
     }
   });
 
-  test('when it is a folder, missing or far too long', () => {
-    expect(() => readKeyFile(folder)).toThrow(/is no file|EISDIR/);
-    expect(() => readKeyFile(join(folder, 'none'))).toThrow('there is no file');
-    expect(() => readKeyFile(put(' '.repeat(20_000)))).toThrow('too long for a key file');
+  test('if it is a directory, missing or too large', () => {
+    expect(() => readKeyFile(folder)).toThrow(/is not a regular file|EISDIR/);
+    expect(() => readKeyFile(join(folder, 'none'))).toThrow('does not exist');
+    expect(() => readKeyFile(put(' '.repeat(20_000)))).toThrow('too large for a key file');
   });
 });
 
 describe('a command', () => {
-  test('needs a key on a network with other hosts, and says how to make one', () => {
+  test('requires a key on a non-loopback interface, and explains how to create one', () => {
     expect(() => keyringOf('town', '10.0.0.7', {})).toThrow(/greenwave key FILE.*--insecure/);
     expect(keyringOf('town', '10.0.0.7', { insecure: true })).toBeUndefined();
     expect(keyringOf('town', '127.3.0.7', {})).toBeUndefined();
     const { node } = pair();
     expect(keyringOf('town', '10.0.0.7', { keyFile: node })).toBeInstanceOf(Keyring);
     expect(() => keyringOf('town', '10.0.0.7', { keyFile: node, insecure: true })).toThrow(
-      'exclude each other',
+      'are mutually exclusive',
     );
   });
 
-  test('of an operator needs the operator’s key, where there is one', () => {
+  test('for operators requires the operator key if the district has one', () => {
     const { node, operator } = pair();
     expect(() => assertOperator(ringOf(node), { keyFile: node })).toThrow(
-      'takes the operator’s key',
+      'requires the operator key',
     );
     expect(() => assertOperator(ringOf(operator), { keyFile: operator })).not.toThrow();
     const [alone = ''] = makeKeys(newFile(), false).files;

@@ -1,4 +1,4 @@
-/** A key that operators have limited orders what they allowed, and nothing else. */
+/** Tests that a limited operator key authorises only the commands that it was granted. */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ const contentOf = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as Ke
 const message = bytesOf('{"a":{}}');
 const limits = { commands: ['plan'], intersections: ['a3'] };
 
-test('nodes read the limits in each message that it signs', () => {
+test('every message signed with a limited key carries the key’s limits', () => {
   const { node, limited } = files();
   const sealed = ringOf(limited).seal(message, 'operator');
   expect(ringOf(node).open(sealed)).toEqual({ by: 'operator', limits });
@@ -36,7 +36,7 @@ test('nodes read the limits in each message that it signs', () => {
   expect(ringOf(everywhere.limited).limits).toEqual({ commands: ['plan'] });
 });
 
-test('it has no effect without its limits, with those of another key, or in another district', () => {
+test('a limited key is rejected without its grant, with another key’s grant, or with a grant from another district', () => {
   const { node, operator, limited } = files();
   const set = keySetOf(readKeyFile(limited));
   const { grant: _, ...bare } = set;
@@ -54,32 +54,32 @@ test('it has no effect without its limits, with those of another key, or in anot
   }
 });
 
-test('its file is refused when anything in it was exchanged', () => {
+test('a limited key file is rejected if its grant was replaced', () => {
   const { limited } = files();
   const content = contentOf(limited);
   const { grant } = contentOf(files().limited).operator ?? {};
   const changed = join(folder, `changed${made}.key`);
   writeFileSync(changed, JSON.stringify({ ...content, operator: { ...content.operator, grant } }));
   chmodSync(changed, 0o600);
-  expect(() => readKeyFile(changed)).toThrow('do not belong together');
+  expect(() => readKeyFile(changed)).toThrow('the public and private keys do not match');
 });
 
-test('it cannot limit others, clear latches or recover stores', () => {
+test('a limited key cannot create other limited keys, clear latches or recover stores', () => {
   const { operator, limited } = files();
   const again = () =>
     makeLimitedKey(limited, `${limited}.2`, { commands: ['order'], intersections: [] });
-  expect(again).toThrow('only the operators’ own key');
+  expect(again).toThrow('can only be created from the unrestricted operator key');
   const ring = ringOf(limited);
   expect(() => assertOperator(ring, { keyFile: limited })).not.toThrow();
-  expect(() => assertUnlimited(ring, { keyFile: limited })).toThrow('is only for plan');
+  expect(() => assertUnlimited(ring, { keyFile: limited })).toThrow('is limited to plan');
   expect(() => assertUnlimited(ringOf(operator), { keyFile: operator })).not.toThrow();
   expect(ringOf(operator).hasSigned('x', ring.signed('x'))).toBe(false);
   noteOperators(folder, ring, () => {});
-  expect(() => assertOperatorOf(folder, ring, {})).toThrow('this one has limits');
+  expect(() => assertOperatorOf(folder, ring, {})).toThrow('the given key is a limited key');
   expect(() => assertOperatorOf(folder, ringOf(operator), {})).not.toThrow();
 });
 
-test('it takes part in rotations, but does not stand for the operators', () => {
+test('a limited key file can be rotated, but does not replace the operator key file in a rotation', () => {
   const { node, operator, limited } = files();
   expect(() => rotate([node, limited])).toThrow(operator);
   for (const _ of [1, 2, 3]) rotate([node, operator, limited]);
@@ -87,7 +87,7 @@ test('it takes part in rotations, but does not stand for the operators', () => {
   expect(ringOf(node).open(sealed)).toEqual({ by: 'operator', limits });
 });
 
-test('whose file was left out of a rotation may order nothing more', () => {
+test('a limited key is rejected after its file was omitted from a rotation', () => {
   const { node, operator, limited } = files();
   for (const _ of [1, 2, 3]) rotate([node, operator]);
   const sealed = ringOf(limited).seal(message, 'operator');

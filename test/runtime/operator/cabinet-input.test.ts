@@ -1,11 +1,11 @@
-/** The input of a cabinet, as `greenwave call` and `preempt --local` use it. */
+/** Tests the cabinet input client that `greenwave call` and `preempt --local` use. */
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, makeSocketFolder } from '../../../cabinet/address.ts';
 import { setCabinetInput } from '../../../runtime/operator/cabinet-input.ts';
 import { town } from '../../../simulation/district/town.ts';
 
-test('a driver that disconnects while a caller waits for green is reported at once', async () => {
+test('a driver that disconnects while the caller waits for green is reported immediately', async () => {
   const district = town(1, { name: `door-${process.pid}` });
   const path = cabinetSocket(district, 'x1');
   makeSocketFolder(path);
@@ -18,5 +18,5 @@ test('a driver that disconnects while a caller waits for green is reported at on
     isDone: () => false,
     limitMs: 60_000,
   });
-  await expect(asked).rejects.toThrow('the lamp driver of x1 hung up');
+  await expect(asked).rejects.toThrow('the lamp driver of x1 closed the connection');
 });

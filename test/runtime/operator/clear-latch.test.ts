@@ -1,4 +1,4 @@
-/** `greenwave clear` with drivers that do not answer, and the places of latches. */
+/** Tests `greenwave clear` against misbehaving lamp drivers, and the location of latch files. */
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,7 +9,7 @@ import { latchFolder } from '../../../runtime/files/state-folder.ts';
 import { clearLatch } from '../../../runtime/operator/clear-latch.ts';
 import { quickDistrictFile, temporaryFolder } from '../../cabinet/quick-district.ts';
 
-/** A server at the socket that is no lamp driver. */
+/** Starts a fake lamp driver that passes each connection to a callback. */
 const impostor = async (take: (socket: Socket) => void) => {
   const folder = temporaryFolder();
   const path = join(folder, 's');
@@ -31,23 +31,25 @@ const failed = { intersection: 'crossing', isRunning: true, reason: null, isClea
 
 test.each([
   [
-    'is silent',
+    'does not respond',
     () => {},
-    'the lamp driver does not answer; its process may be stopped; start it anew, and clear again',
+    'the lamp driver is not responding; its process may be suspended; restart it, then clear the latch again',
   ],
   [
-    'hangs up',
+    'closes the connection',
     (socket: Socket) => socket.once('data', () => socket.end()),
-    'the lamp driver hung up',
+    'the lamp driver closed the connection',
   ],
   [
-    'serves another',
+    'serves a different intersection',
     (socket: Socket) =>
-      socket.write('rubbish\n{"type":"lamps.refused","reason":"no intersection crossing here"}\n'),
-    'no intersection crossing here',
+      socket.write(
+        'rubbish\n{"type":"lamps.refused","reason":"this driver does not serve intersection crossing"}\n',
+      ),
+    'this driver does not serve intersection crossing',
   ],
 ] as const)(
-  'a driver that %s clears nothing, and the operator is told',
+  'if the driver %s, the latch is not cleared and the reason is returned',
   async (_, take, refused) => {
     const { path, file } = await impostor(take);
     expect(await clearLatch(readDistrict(file), 'crossing', { socket: path })).toEqual({
@@ -57,7 +59,7 @@ test.each([
   },
 );
 
-test('districts with different discovery addresses have separate latches, and each finds its own', () => {
+test('the latch directory is stable, and differs between districts with different discovery addresses', () => {
   const district = { name: 'd', discovery: discoveryDefault } as District;
   const apart = { ...district, discovery: { ...discoveryDefault, port: 5008 } };
   expect(latchFolder(district)).toBe(latchFolder({ ...district }));

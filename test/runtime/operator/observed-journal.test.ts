@@ -1,6 +1,4 @@
-/**
- * The journal of an observer shows which nodes are present, which one leads, and what is agreed on.
- */
+/** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import { alarmRows, alarmText } from '../../../protocol/alarm-rows.ts';
@@ -13,29 +11,26 @@ import { Town } from '../../actors/town.ts';
 
 const schema = Compile(journalSchema);
 
-/**
- * Three nodes, the leader of which is killed at the end, and an observer that cannot read their
- * journals.
- */
+/** Starts three nodes, and an observer that builds its journal from network messages alone. */
 const watched = async () => {
-  const place = new Town(3);
+  const cluster = new Town(3);
   const lines: JournalLine[] = [];
   const opened = [];
-  for (const id of ['n1', 'n2', 'n3']) opened.push(await place.open(id));
-  const watcher = await place.open('watcher', { isObserver: true });
+  for (const id of ['n1', 'n2', 'n3']) opened.push(await cluster.open(id));
+  const watcher = await cluster.open('watcher', { isObserver: true });
   const journal = new ObservedJournal({
     by: 'watch',
     beatMs: 320,
-    now: () => place.clock.now(),
-    wall: () => Math.floor(place.clock.now()),
+    now: () => cluster.clock.now(),
+    wall: () => Math.floor(cluster.clock.now()),
     write: (line) => lines.push(line),
   });
   watcher.node.watch((event) => journal.record(event));
-  await place.walk(12_000);
+  await cluster.walk(12_000);
   watcher.node.survey(60_000);
-  await place.walk(12_000);
+  await cluster.walk(12_000);
   journal.writeSuspicions();
-  return { place, opened, lines, journal, watcher };
+  return { cluster, opened, lines, journal, watcher };
 };
 
 const historyOf = (lines: readonly JournalLine[]) => {
@@ -65,33 +60,33 @@ test('the journal contains the role, term, commit, incarnation, φ and stage of 
   expect(picture.log.length).toBeGreaterThan(3);
 });
 
-test('a state that has not changed is not written again', async () => {
+test('unchanged state is not written again', async () => {
   const { lines, journal } = await watched();
   const count = lines.length;
   journal.writeSuspicions();
   expect(lines.length).toBe(count);
 });
 
-test('a node that is gone is reported as gone, and another leads', async () => {
-  const { place, opened, lines } = await watched();
+test('a killed leader is reported as down, and another node becomes the leader', async () => {
+  const { cluster, opened, lines } = await watched();
   const former = leaderOf(historyOf(lines).at(Number.POSITIVE_INFINITY))?.node ?? '';
   opened.find(({ node }) => node.id === former)?.node.kill();
-  place.network.crash(former);
-  await place.walk(8_000);
+  cluster.network.crash(former);
+  await cluster.walk(8_000);
   const picture = historyOf(lines).at(Number.POSITIVE_INFINITY);
   expect(roleOf(picture.nodes.get(former)!)).toBe('down');
   expect(leaderOf(picture)).toBeDefined();
   expect(leaderOf(picture)?.node).not.toBe(former);
 });
 
-test('a late message does not bring back a node that is gone', async () => {
-  const { place, lines, journal } = await watched();
-  const at = place.clock.now();
+test('a delayed message does not revive a node that has left', async () => {
+  const { cluster, lines, journal } = await watched();
+  const at = cluster.clock.now();
   journal.record({
     type: 'membership.left',
     peer: 'n2',
     how: 'goodbye',
-    reason: 'it said goodbye',
+    reason: 'graceful shutdown',
     at,
   });
   const beat = {
@@ -108,12 +103,12 @@ test('a late message does not bring back a node that is gone', async () => {
   expect(roleOf(picture.nodes.get('n2')!)).toBe('down');
 });
 
-test('what is wrong at a node is shown until the node says that it is over', async () => {
-  const { place, opened, lines, watcher } = await watched();
+test('an alarm is shown until the node reports that it has been cleared', async () => {
+  const { cluster, opened, lines, watcher } = await watched();
   const [first] = opened;
   const ask = async () => {
     watcher.node.survey(60_000, { alarms: true });
-    await place.walk(1_000);
+    await cluster.walk(1_000);
   };
   const shown = () =>
     alarmRows(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map(alarmText);

@@ -1,4 +1,6 @@
-/** Which commands an order becomes, and when the lamps count as following it. */
+/**
+ * Tests which commands an operator order produces, and when the lamps count as following the order.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
@@ -20,8 +22,8 @@ const state = { voters: [], members: [], orders: standing };
 const commands = (wish: Parameters<typeof commandsFor>[1]['wish'], untilMs?: number) =>
   commandsFor(state, { place: 'x', wish, untilMs });
 
-describe('normal', () => {
-  test('ends what replaces normal control, and leaves what is forced', () => {
+describe('the `normal` order', () => {
+  test('ends the control mode overrides and keeps forced values', () => {
     const ends = commands({ order: 'normal' });
     expect(ends).toEqual([
       { kind: 'order.end', intersection: 'x', order: 'stage' },
@@ -31,14 +33,14 @@ describe('normal', () => {
     expect(ends.every((end) => isFollowed(end, standing.slice(1)))).toBe(false);
   });
 
-  test('after a sensor ends its order alone, if there is one', () => {
+  test('for a sensor ends only the override of that sensor, if there is one', () => {
     const end = { kind: 'order.end', intersection: 'x', order: 'sensor', of: 'e1' };
     expect(commands({ order: 'sensor', of: 'e1' })).toEqual([end]);
     expect(commands({ order: 'sensor', of: 'e2' })).toEqual([]);
   });
 });
 
-test('an order is followed when the node reports it with this end', () => {
+test('an order counts as applied when the node reports it with the same end time', () => {
   const [flash] = commands({ order: 'flash' }, 7);
   expect(flash).toEqual({ kind: 'order.give', intersection: 'x', order: 'flash', untilMs: 7 });
   if (!flash) return;
@@ -46,8 +48,11 @@ test('an order is followed when the node reports it with this end', () => {
   expect(isFollowed(flash, [{ untilMs: 7, order: 'flash', intersection: 'x' }])).toBe(true);
 });
 
-describe('the lamps follow', () => {
-  /** Two groups that show these lamps, and what the district file says of their flashing. */
+describe('whether the lamps follow an order', () => {
+  /**
+   * Checks whether two signal groups that show `lamps` follow the order. `flash` overrides their
+   * configured flash colour.
+   */
   const follow = (
     order: 'flash' | 'dark' | 'normal',
     lamps: readonly [Lamp, Lamp],
@@ -63,7 +68,7 @@ describe('the lamps follow', () => {
   test.each([
     ['flash', ['flashingAmber', 'flashingRed'], true],
     ['flash', ['flashingAmber', 'red'], false],
-    // As after a fault.
+    // All groups flashing red indicates a fault, not an ordered flash.
     ['flash', ['flashingRed', 'flashingRed'], false],
     ['dark', ['dark', 'dark'], true],
     ['dark', ['dark', 'amber'], false],
@@ -73,7 +78,7 @@ describe('the lamps follow', () => {
     expect(follow(order, lamps)).toBe(expected);
   });
 
-  test('flash without amber, where the district file wants none', () => {
+  test('all-red flashing follows a flash order if the district file specifies red for all groups', () => {
     expect(follow('flash', ['flashingRed', 'flashingRed'], 'red')).toBe(true);
   });
 });

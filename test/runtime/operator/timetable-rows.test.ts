@@ -1,10 +1,10 @@
-/** The rows in which people write a timetable. */
+/** Tests the parsing and formatting of timetable rows such as `mon-fri 07:00 rush`. */
 import { expect, test } from 'vitest';
 import { rowsOf, timetableOf } from '../../../runtime/operator/timetable-rows.ts';
 
 const plans = ['rush', 'night'].map((id) => ({ id, cycleS: 60, intersections: [] }));
 
-test('days with the same rows share a table, whatever the order of the rows', () => {
+test('days with the same rows share a day table, regardless of the row order', () => {
   const rows = ['fri-mon 22:00 night', 'mon-fri 07:00 rush', 'MON,tue,wed-fri  09:30 -'];
   const timetable = timetableOf(rows, { plans });
   expect(timetable.week).toEqual([1, 2, 2, 2, 1, 3, 3]);
@@ -22,18 +22,18 @@ test('days with the same rows share a table, whatever the order of the rows', ()
 });
 
 test.each([
-  ['mon 07:00', 'is not like "mon-fri 07:00 rush"'],
-  ['mon 24:00 rush', 'is not like'],
-  ['mon 07:00 rush hour', 'is not like'],
-  ['day 07:00 rush', 'names no days'],
-  ['mon-x 07:00 rush', 'names no days'],
-  ['mon 07:00 day', 'no plan day; the district file has rush, night'],
-])('%s is refused, and the message says why', (row, reason) => {
+  ['mon 07:00', 'is not a valid row: expected days, time and plan, such as "mon-fri 07:00 rush"'],
+  ['mon 24:00 rush', 'is not a valid row'],
+  ['mon 07:00 rush hour', 'is not a valid row'],
+  ['day 07:00 rush', 'is not a valid list of days'],
+  ['mon-x 07:00 rush', 'is not a valid list of days'],
+  ['mon 07:00 day', 'unknown plan day; the district file has rush, night'],
+])('%s is rejected with the reason', (row, reason) => {
   expect(() => timetableOf([row], { plans })).toThrow(reason);
 });
 
-test('two plans cannot begin at once', () => {
+test('two plans cannot start at the same time', () => {
   expect(() => timetableOf(['daily 07:00 rush', 'sun 07:00 night'], { plans })).toThrow(
-    'two plans begin on sun at 07:00',
+    'two plans start on sun at 07:00',
   );
 });

@@ -1,6 +1,7 @@
 /**
- * Damages each file of a small store at every place: a flipped bit, and an end that is cut off.
- * Either the node has everything that it had confirmed, or it begins anew as another voter.
+ * Corrupts each file of a small store at every offset, by flipping a bit and by truncating the
+ * file. The node must either recover all confirmed writes or start with an empty store as a new
+ * voter.
  *
  * @module-tag long
  */
@@ -41,15 +42,18 @@ const restore = (directory: string, files: Files): void => {
 };
 
 const open = async (directory: string) => {
-  const told: string[] = [];
-  const store = await openLevelStore(directory, (message) => told.push(message));
-  return { store, told };
+  const reports: string[] = [];
+  const store = await openLevelStore(directory, (message) => reports.push(message));
+  return { store, reports };
 };
 
 const write = (store: Store, batch: Batch) =>
   new Promise<void>((resolve) => store.write(batch, resolve));
 
-/** A store after `runs` runs. From the second one on, LevelDB keeps a part of it in a table. */
+/**
+ * Builds a store by opening and writing it `runs` times. From the second run on, LevelDB keeps some
+ * of the data in a table file.
+ */
 const storeAfter = async (directory: string, runs: number) => {
   rmSync(directory, { recursive: true, force: true });
   for (let run = 1; run < runs; run += 1) {
@@ -59,7 +63,7 @@ const storeAfter = async (directory: string, runs: number) => {
   }
   const { store } = await open(directory);
   for (const batch of BATCHES) await write(store, batch);
-  // As after a power cut: nothing was closed in order.
+  // Copy the files before closing the store, to simulate a power failure.
   const files = filesIn(directory);
   await store.close();
   restore(directory, files);
@@ -77,20 +81,23 @@ const damagesOf = (bytes: Buffer) =>
     flipped[place] = (bytes[place] ?? 0) ^ (1 << (place % 8));
     return [
       { what: `a flipped bit at ${place}`, damaged: flipped },
-      { what: `the end cut off at ${place}`, damaged: bytes.subarray(0, place) },
+      { what: `truncated at ${place}`, damaged: bytes.subarray(0, place) },
     ];
   });
 
-/** Fills up the slots of the last confirmed write. */
+/** The byte that pads the slots in the `CONFIRMED` file. */
 const PADDING = ' '.charCodeAt(0);
 
-/** LevelDB neither reads its lock nor its notes. */
+/** LevelDB never reads the contents of its lock file or its info logs. */
 const UNREAD = ['LOCK', 'LOG', 'LOG.old'];
-/** LevelDB ends the process on some damaged tables. `level-store.test.ts` has what follows. */
+/**
+ * Table files are skipped because some corrupt tables make LevelDB abort the process.
+ * `level-store.test.ts` covers recovery from such a crash.
+ */
 const isLeftOut = (name: string) => UNREAD.includes(name) || name.endsWith('.ldb');
 
 test.each([1, 2])(
-  'a store after %d runs never loses a part without a word',
+  'a corrupt store never loses data silently after %d runs',
   async (runs) => {
     const directory = join(folder, 'store');
     const { files, id, recovered } = await storeAfter(directory, runs);
@@ -99,11 +106,11 @@ test.each([1, 2])(
       if (isLeftOut(name)) continue;
       for (const { what, damaged } of damagesOf(bytes)) {
         restore(directory, new Map([...files, [name, damaged]]));
-        const { store, told } = await open(directory);
+        const { store, reports } = await open(directory);
         await store.close();
         const isSame = store.id === id;
         const isWhole = JSON.stringify(store.recovered) === JSON.stringify(recovered);
-        if (isSame ? !isWhole : told.length === 0) wrong.push(`${name}: ${what}`);
+        if (isSame ? !isWhole : reports.length === 0) wrong.push(`${name}: ${what}`);
         for (const aside of readdirSync(folder)) rmSync(join(folder, aside), { recursive: true });
       }
     }

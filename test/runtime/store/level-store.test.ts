@@ -1,6 +1,6 @@
 /**
- * The store on disk: written data returns, an interrupted write is dropped, and a corrupt store is
- * never repaired by guessing.
+ * Tests the on-disk store: written data is recovered, an interrupted write is dropped, and a
+ * corrupt store is never repaired by guessing.
  */
 import {
   appendFileSync,
@@ -40,14 +40,14 @@ const put = (...records: readonly (readonly [string, unknown])[]): Batch => ({
 const written = (store: Store, batch: Batch) =>
   new Promise<void>((resolve) => store.write(batch, resolve));
 
-/** Changes the store behind the node's back. */
+/** Modifies the database directly, bypassing the store. */
 const tamper = async (change: (db: ClassicLevel<string, string>) => Promise<unknown>) => {
   const db = new ClassicLevel<string, string>(directory(), { valueEncoding: 'utf8' });
   await change(db);
   await db.close();
 };
 
-test('vote, cluster, snapshot and log return after a restart, in a later incarnation', async () => {
+test('the vote, cluster, snapshot and log are recovered after a restart, with a higher incarnation', async () => {
   const first = await open();
   expect(first.recovered.log.entries).toEqual([]);
   await written(
@@ -71,7 +71,7 @@ test('vote, cluster, snapshot and log return after a restart, in a later incarna
   expect(told).toEqual([]);
 });
 
-test('data that a later write of the same batch replaces is gone completely', async () => {
+test('data that a later write in the same batch replaces is removed completely', async () => {
   const store = await open();
   const one = written(
     store,
@@ -88,7 +88,7 @@ test('data that a later write of the same batch replaces is gone completely', as
   await again.close();
 });
 
-/** The file with LevelDB's log. */
+/** Returns the path of LevelDB's write-ahead log. */
 const logFile = () =>
   join(directory(), readdirSync(directory()).find((name) => name.endsWith('.log')) ?? '');
 const confirmedFile = () => join(directory(), 'CONFIRMED');
@@ -98,7 +98,7 @@ const flipBit = (file: string, place: number) => {
   writeFileSync(file, bytes);
 };
 
-test('an interrupted last write is dropped, and everything acknowledged before it stays', async () => {
+test('an interrupted last write is dropped, and all earlier acknowledged writes are retained', async () => {
   const store = await open();
   await written(store, put(['vote', { term: 1, votedFor: 'n1' }]));
   const confirmed = readFileSync(confirmedFile());
@@ -114,7 +114,7 @@ test('an interrupted last write is dropped, and everything acknowledged before i
   await again.close();
 });
 
-test('a write that is on the disk stays, although a crash came before its confirmation', async () => {
+test('a write that reached the disk is retained, even if a crash preceded its confirmation', async () => {
   const store = await open();
   const confirmed = readFileSync(confirmedFile());
   await written(store, put(['vote', { term: 1, votedFor: 'n1' }]));
@@ -130,22 +130,22 @@ test.each([
   {
     what: 'the last confirmed write',
     damage: () => flipBit(logFile(), readFileSync(logFile()).length - 3),
-    reason: /it ends with write 12, but 13 were confirmed/,
+    reason: /the last stored write is 12, but write 13 was confirmed/,
   },
   {
-    what: 'earlier writes, while later ones are there',
+    what: 'earlier writes but not later ones',
     damage: () => flipBit(logFile(), readFileSync(logFile()).indexOf('votedFor')),
-    reason: /records of earlier writes are missing/,
+    reason: /records from earlier writes are missing/,
   },
   {
-    what: 'both numbers of the last confirmed write',
+    what: 'both copies of the last confirmed write number',
     damage: () => truncateSync(confirmedFile(), 0),
-    reason: /the number of its last confirmed write is lost/,
+    reason: /the number of the last confirmed write is missing/,
   },
 ])('a store that lost $what is corrupt', async ({ damage, reason }) => {
   const store = await open();
   await written(store, put(['vote', { term: 3, votedFor: 'n2' }]));
-  // LevelDB writes blocks of 32 KiB, and skips the rest of a damaged one.
+  // LevelDB writes its log in 32 KiB blocks and skips the rest of a corrupt block.
   for (let k = 0; k < 10; k++) await written(store, put(['settled', 'x'.repeat(5000)]));
   await written(store, put([logKey(1), entry(1)]));
   await store.close();
@@ -157,7 +157,7 @@ test.each([
   await anew.close();
 });
 
-test('a store that LevelDB crashed on twice is corrupt, and once is no reason', async () => {
+test('a store is treated as corrupt after LevelDB has crashed twice while opening it, but not after one crash', async () => {
   const store = await open();
   await store.close();
   const crash = () => appendFileSync(join(directory(), 'OPENING'), '.');
@@ -170,10 +170,12 @@ test('a store that LevelDB crashed on twice is corrupt, and once is no reason', 
   const anew = await open();
   await anew.close();
   expect(anew.id).not.toBe(store.id);
-  expect(told).toEqual([expect.stringMatching(/LevelDB crashed whenever it opened the store/)]);
+  expect(told).toEqual([
+    expect.stringMatching(/LevelDB crashed repeatedly while opening the store/),
+  ]);
 });
 
-test('one damaged number of the last confirmed write does no harm', async () => {
+test('one corrupt copy of the last confirmed write number is tolerated', async () => {
   const store = await open();
   await written(store, put(['vote', { term: 3, votedFor: 'n2' }]));
   await store.close();
@@ -195,16 +197,16 @@ test.each([
   {
     what: 'a log with a gap',
     change: (db: ClassicLevel<string, string>) => db.del(logKey(1)),
-    reason: /entries of the log are missing/,
+    reason: /log entries are missing/,
   },
   {
-    what: 'a record from after the last write',
+    what: 'a record that is newer than the last write',
     change: (db: ClassicLevel<string, string>) =>
       db.put('vote', recordText({ write: 99, value: {} })),
-    reason: /write 99 is not the last/,
+    reason: /the head record does not match the last write \(99\)/,
   },
 ])(
-  '$what makes the store corrupt: it is put aside, and the node is another voter',
+  '$what makes the store corrupt: the store is moved aside, and the node becomes a new voter',
   async ({ change, reason }) => {
     const store = await open();
     await written(store, put([logKey(1), entry(1)], [logKey(2), entry(1)]));
@@ -220,7 +222,7 @@ test.each([
   },
 );
 
-test('a store that is given up gets a new id and contains only the new cluster, in one write', async () => {
+test('a reset atomically gives the store a new id and leaves only the new cluster in it', async () => {
   const store = await open();
   await written(store, put([logKey(1), entry(1)], ['vote', { term: 3, votedFor: 'n2' }]));
   const group = { group: '1.5.n1.00000000', voters: [] };
@@ -240,19 +242,19 @@ test('an unusable directory is reported, and the node continues without a store'
   const file = join(folder, 'file');
   writeFileSync(file, '');
   const store = await openLevelStore(join(file, 'store'), (message) => told.push(message));
-  expect(told[0]).toMatch(/cannot be used as a store.*runs its lamps, but keeps nothing/);
+  expect(told[0]).toMatch(/cannot be used as a store.*runs its lamps but persists nothing/);
   await written(store, put(['vote', { term: 1, votedFor: null }]));
   await store.close();
 });
 
-test('a store that another process uses is rejected', async () => {
+test('a store that another process is using is rejected', async () => {
   const store = await open();
   await expect(open()).rejects.toThrow(OperatorError);
   await expect(open()).rejects.toThrow(/another process is using it/);
   await store.close();
 });
 
-test('a record is accepted only as it was written', () => {
+test('a record is rejected if any of its characters was changed', () => {
   const text = recordText({ write: 7, value: { a: 'b c' } });
   expect(readRecord(text)).toEqual({ write: 7, value: { a: 'b c' } });
   for (let place = 0; place < text.length; place++) {

@@ -1,4 +1,4 @@
-/** Which key a store can be recovered with. */
+/** Tests which keys are authorised to recover a store. */
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,17 +21,21 @@ const ofNodes = ring({ public: operator.public });
 const ofOperators = ring(operator);
 const note = (keyring?: Keyring) => noteOperators(data, keyring, expect.fail);
 
-test('the store of a district whose operators have a key can be recovered only with that key', () => {
+test('if the district has an operator key, a store can be recovered only with that key', () => {
   note(ofNodes);
   expect(statSync(join(data, 'OPERATORS')).mode & 0o777).toBe(0o600);
   expect(() => assertOperatorOf(data, ofOperators, {})).not.toThrow();
-  expect(() => assertOperatorOf(data, undefined, {})).toThrow(/operators have a key: name theirs/);
-  expect(() => assertOperatorOf(data, ofNodes, {})).toThrow(/this is one of nodes: name theirs/);
-  expect(() => assertOperatorOf(data, ring(newOperatorKey()), {})).toThrow(/and not this one/);
+  expect(() => assertOperatorOf(data, undefined, {})).toThrow(
+    /requires the district's operator key: pass it/,
+  );
+  expect(() => assertOperatorOf(data, ofNodes, {})).toThrow(/the given key is a node key: pass it/);
+  expect(() => assertOperatorOf(data, ring(newOperatorKey()), {})).toThrow(
+    /the given key is a different operator key/,
+  );
   expect(() => assertOperatorOf(data, undefined, { insecure: true })).not.toThrow();
 });
 
-test('without an operators’ key, or after a run without one, whoever may write the store can recover it', () => {
+test('recovery requires no key if the node last ran without an operator key', () => {
   expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
   note(ring());
   expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
@@ -40,15 +44,13 @@ test('without an operators’ key, or after a run without one, whoever may write
   expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
 });
 
-test('a note that exists but cannot be read prevents recovery', () => {
+test('an unreadable pin file prevents recovery', () => {
   mkdirSync(join(data, 'OPERATORS'));
-  expect(() => assertOperatorOf(data, ofOperators, {})).toThrow(/OPERATORS: cannot be read/);
+  expect(() => assertOperatorOf(data, ofOperators, {})).toThrow(/OPERATORS cannot be read/);
 });
 
-test('a folder that cannot be written is reported, and the node goes on', () => {
+test('an unwritable directory is reported and is not fatal', () => {
   const told: string[] = [];
   noteOperators(join(data, 'none'), ofNodes, (message) => told.push(message));
-  expect(told).toEqual([
-    expect.stringMatching(/OPERATORS cannot be written: there is no such folder/),
-  ]);
+  expect(told).toEqual([expect.stringMatching(/OPERATORS cannot be written: no such directory/)]);
 });

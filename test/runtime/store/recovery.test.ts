@@ -1,4 +1,4 @@
-/** `greenwave recover` on a real store: what it prints, changes and rejects. */
+/** Tests `greenwave recover` on a real store: its summary, its changes and its errors. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,7 +30,7 @@ const put = (store: Store, records: Record<string, unknown>) =>
     store.write({ puts, removes: [] }, resolve);
   });
 
-/** A store of node b that ends at entry 12 of term 4. */
+/** Creates a store for node b whose log ends at index 12 in term 4. */
 const fill = async () => {
   const store = await open();
   await put(store, {
@@ -55,7 +55,7 @@ const held = {
   plan: null,
 };
 
-test('without --yes it shows what the store holds, and changes nothing', async () => {
+test('without --yes, recovery summarises the store and changes nothing', async () => {
   const id = await fill();
   expect(await recover('b', { data: data() })).toEqual({ ...held, store: id });
   const after = await open();
@@ -65,7 +65,7 @@ test('without --yes it shows what the store holds, and changes nothing', async (
   await after.close();
 });
 
-test('with --yes the node is the only voter of a cluster of the next generation, and keeps its state', async () => {
+test('with --yes, the node keeps its state and becomes the only voter of a next-generation cluster', async () => {
   const id = await fill();
   const { recovered } = await recover('b', { data: data(), yes: true });
   expect(recovered?.group).toMatch(/^2\.1\.b\.[0-9a-f]{8}$/);
@@ -96,10 +96,10 @@ test('a second recovery creates another generation', async () => {
   expect(recovered?.group).toMatch(/^3\.1\.b\./);
 });
 
-test('an unfinished ballot can be recovered, an empty store cannot', async () => {
+test('a store with an unfinished bootstrap ballot can be recovered, but an empty store cannot', async () => {
   const store = await open();
   await store.close();
-  await expect(recover('b', { data: data() })).rejects.toThrow(/holds no group.*start b/);
+  await expect(recover('b', { data: data() })).rejects.toThrow(/belongs to no cluster.*start b/);
   const again = await open();
   const ballot = { round: 1, node: 'a', store: 'sa' };
   const accepted = { ballot, genesis: '1.3.a.0a1b2c3d', voters, quorum: 2 };
@@ -109,16 +109,18 @@ test('an unfinished ballot can be recovered, an empty store cannot', async () =>
   expect(recovered?.group).toMatch(/^2\.1\.b\./);
 });
 
-test('a store in use and a folder that is no store are rejected with the reason', async () => {
+test('a store that is in use and a directory without a store are rejected with the reason', async () => {
   const store = await open();
   const refused = recover('b', { data: data() });
   await expect(refused).rejects.toThrow(OperatorError);
   await expect(refused).rejects.toThrow(/another process is using it/);
   await store.close();
-  await expect(recover('b', { data: join(folder, 'none') })).rejects.toThrow(/is no store/);
+  await expect(recover('b', { data: join(folder, 'none') })).rejects.toThrow(
+    /does not contain a store/,
+  );
 });
 
-test('the new cluster keeps the contract in force, unless it is to start with that of the file', () => {
+test('the new cluster keeps the active cluster configuration, unless it is to use the district file’s', () => {
   const timing = lan();
   const contract = { version: 2, timing, former: [], longest: timing };
   const state = { voters: [...voters], members: [], contract };
