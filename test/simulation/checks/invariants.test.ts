@@ -1,5 +1,5 @@
 /**
- * Every invariant of a simulated city detects a deliberate violation, and accepts correct
+ * Tests that every simulation invariant detects a deliberate violation and accepts correct
  * behaviour.
  */
 import { expect, test } from 'vitest';
@@ -52,7 +52,7 @@ interface Pretence {
   readonly incarnation?: number;
 }
 
-/** A node with the state that a test gives it. */
+/** Creates a stub node with the given state. */
 const node = (
   id: string,
   { replica, vote, lastIndex = 0, incarnation = 1 }: Pretence = {},
@@ -65,7 +65,7 @@ const node = (
   now: () => 0,
 });
 
-/** The violations found when nodes of one group emit these events. */
+/** Returns the invariants that are violated when nodes of one cluster emit these events. */
 const watch = (said: readonly (readonly [ObservedNode, Emitted])[]) => {
   const watched = new Invariants(town(2).intersections, () => 1_000);
   for (const [who] of said) watched.heard(who, { type: 'genesis.formed', group: 'g' });
@@ -91,7 +91,7 @@ const committed = (index: number, term: number, leader = 'n1'): Emitted => ({
 });
 const appended: Emitted = { type: 'replica.appended', index: 0, term: 0, matched: 0, commit: 0 };
 
-test('one leader a term: two nodes that lead the same term are detected', () => {
+test('one leader a term: detects two leaders in the same term', () => {
   expect(
     watch([
       [node('n1'), elected('n1', 3)],
@@ -106,7 +106,7 @@ test('one leader a term: two nodes that lead the same term are detected', () => 
   ).toEqual(['one leader a term']);
 });
 
-test('one leader a term: a node that leads the same term again after a restart is detected', () => {
+test('one leader a term: detects a node that leads the same term again after a restart', () => {
   const [one, other] = [node('n1'), node('n1', { incarnation: 2 })];
   expect(
     watch([
@@ -116,7 +116,7 @@ test('one leader a term: a node that leads the same term again after a restart i
   ).toEqual(['one leader a term']);
 });
 
-test('one vote a term: a second vote is detected', () => {
+test('one vote a term: detects a second vote', () => {
   const voter = (votedFor: string) => node('n1', { vote: { term: 3, votedFor } });
   expect(
     watch([
@@ -132,13 +132,13 @@ test('one vote a term: a second vote is detected', () => {
   ).toEqual(['one vote a term']);
 });
 
-test('one vote a term: a vote that is not on disk is detected', () => {
+test('one vote a term: detects a vote that is not persisted', () => {
   expect(watch([[node('n1'), voteFor('n2', 3)]])).toEqual(['one vote a term']);
   const older = node('n1', { vote: { term: 2, votedFor: 'n2' } });
   expect(watch([[older, voteFor('n2', 3)]])).toEqual(['one vote a term']);
 });
 
-test('acknowledged is durable: an acknowledgement beyond the disk is detected', () => {
+test('acknowledged is durable: detects an acknowledgement beyond the persisted log', () => {
   const ack = (index: number): Emitted => ({
     type: 'wire.send',
     to: 'n2',
@@ -148,7 +148,7 @@ test('acknowledged is durable: an acknowledgement beyond the disk is detected', 
   expect(watch([[node('n1', { lastIndex: 5 }), ack(6)]])).toEqual(['acknowledged is durable']);
 });
 
-test('committed is final: another entry at a committed index is detected', () => {
+test('committed is final: detects a different entry at a committed index', () => {
   expect(
     watch([
       [node('n1'), committed(4, 2)],
@@ -169,7 +169,7 @@ test('committed is final: another entry at a committed index is detected', () =>
   ).toEqual(['committed is final']);
 });
 
-test('leaders are complete: a leader without a committed entry is detected', () => {
+test('leaders are complete: detects a leader that lacks a committed entry', () => {
   const whole = node('n2', { replica: replicaWith([entry(1), entry(1)]) });
   const lacking = node('n2', { replica: replicaWith([entry(1)]) });
   const other = node('n2', { replica: replicaWith([entry(1), entry(2)]) });
@@ -179,7 +179,7 @@ test('leaders are complete: a leader without a committed entry is detected', () 
   expect(watch([...before, [other, elected('n2', 3)]])).toEqual(['leaders are complete']);
 });
 
-test('logs match: different entries of one index and term, or different entries before them, are detected', () => {
+test('logs match: detects entries with the same index and term but different commands or predecessors', () => {
   const holds = (id: string, entries: readonly Entry[]) =>
     node(id, { replica: replicaWith(entries) });
   const same = [entry(1), entry(2)];
@@ -205,7 +205,7 @@ test('logs match: different entries of one index and term, or different entries 
   ).toEqual(['logs match']);
 });
 
-test('states agree: different states after the same number of entries are detected', () => {
+test('states agree: detects different states at the same commit index', () => {
   const holds = (id: string, state: State) =>
     node(id, { replica: replicaWith([], { state, commit: 7 }) });
   const voters = [{ node: 'n1', store: 's' }];
@@ -224,7 +224,7 @@ test('states agree: different states after the same number of entries are detect
   ).toEqual(['states agree']);
 });
 
-test('leased reads never go back: a read that sees less than an earlier one is detected', () => {
+test('leased reads never go back: detects a read that is older than an earlier read', () => {
   const read = (index: number): Emitted => ({
     type: 'lease.answered',
     owner: 'operator',
@@ -257,7 +257,7 @@ test('leased reads never go back: a read that sees less than an earlier one is d
   ).toEqual(['leased reads never go back']);
 });
 
-test('lamps are safe: conflicting greens are detected', () => {
+test('lamps are safe: detects conflicting greens', () => {
   const watched = new Invariants(town(2).intersections, () => 1_000);
   const show = (t: number, NS: 'red' | 'green', EW: 'red' | 'green') =>
     watched.lamps({ t, intersection: 'x2', lamps: { NS, EW } }, 'n2');
@@ -268,7 +268,7 @@ test('lamps are safe: conflicting greens are detected', () => {
   expect(watched.violations).toMatchObject([{ invariant: 'lamps are safe', node: 'n2', t: 1_000 }]);
 });
 
-test('nodes do not fail: an exception in a node is detected, and time stops there', async () => {
+test('nodes do not fail: detects an exception in a node and stops the simulation', async () => {
   const city = createCity({ seed: 1, district: 1 });
   const { disk } = city.place('n1');
   const open = disk.open.bind(disk);
@@ -285,7 +285,7 @@ test('nodes do not fail: an exception in a node is detected, and time stops ther
   expect(city.now()).toBeLessThan(10_000);
 });
 
-test('it settles: a city that stays divided does not converge, and the reason is given', async () => {
+test('it settles: a partitioned district is reported as not converged, with the reason', async () => {
   const city = createCity({ seed: 2, district: 4 });
   city.start();
   proposePlans(city, 1_000);
@@ -296,14 +296,14 @@ test('it settles: a city that stays divided does not converge, and the reason is
   ]);
   const since = progressOf(city);
   await city.run(10_000 + CONVERGENCE_MS_MAX);
-  expect(whyNotConverged(city, since)).toMatch(/knows no leader|in its view|has committed/);
+  expect(whyNotConverged(city, since)).toMatch(/has no leader|membership view|has committed/);
   city.heal();
   await city.run(10_000 + 2 * CONVERGENCE_MS_MAX);
   expect(whyNotConverged(city, since)).toBeUndefined();
   expect(city.violations).toEqual([]);
 });
 
-test('it settles: progress is counted in the remaining group, however far another group had come', async () => {
+test('it settles: progress is measured in the surviving cluster, whatever index another cluster had reached', async () => {
   const city = createCity({ seed: 2, district: 3 });
   city.start();
   proposePlans(city, 1_000);
@@ -313,13 +313,13 @@ test('it settles: progress is counted in the remaining group, however far anothe
   expect(whyNotConverged(city, new Map([[group, index + 1_000]]))).toContain('has committed');
 });
 
-test('a disk that loses confirmed writes violates an invariant in a running city', async () => {
+test('a disk that loses confirmed writes violates an invariant in a running simulation', async () => {
   const city = createCity({ seed: 3, district: 3 });
   city.start();
   proposePlans(city, 500);
   await city.run(8_000);
   const keys = Array.from({ length: 100 }, (_, k) => `log/${String(k + 1).padStart(12, '0')}`);
-  // Two of three voters lose the log, so the majority that committed it is gone.
+  // Two of the three voters lose their log, so the committed entries are no longer on a majority.
   for (const id of ['n1', 'n2', 'n3']) city.kill(id);
   for (const id of ['n1', 'n2']) city.place(id).disk.lie(keys);
   for (const id of ['n1', 'n2']) city.restart(id);
@@ -329,6 +329,6 @@ test('a disk that loses confirmed writes violates an invariant in a running city
   expect(['leaders are complete', 'committed is final']).toContain(found[0]);
 });
 
-test('every invariant states what it demands', () => {
+test('every invariant has a description', () => {
   for (const demand of Object.values(invariants)) expect(demand.length).toBeGreaterThan(10);
 });

@@ -1,6 +1,6 @@
 /**
- * Every invariant of shared intersections detects a deliberate violation, and accepts correct
- * behaviour.
+ * Tests that every invariant of shared intersections detects a deliberate violation and accepts
+ * correct behaviour.
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -12,7 +12,7 @@ import { sharedTown } from '../../../simulation/district/shared-town.ts';
 
 const DARK_MS = 4_250;
 
-/** Invariants with their own clock and two nodes: n1n, which keeps the timescale, and n1e. */
+/** Sets up the invariants with a manual clock and two nodes: the timekeeper n1n, and n1e. */
 const watching = () => {
   let nowMs = 0;
   const watched = new Invariants(sharedTown([4]).intersections, () => nowMs);
@@ -39,7 +39,9 @@ const watching = () => {
     say(id, { type: 'timekeeper.synced', term: 1, ...known });
   }
   let index = 0;
-  /** Both nodes learn that a group is granted this interval of virtual time. */
+  /**
+   * Commits on both nodes a right of way for a signal group during this interval of virtual time.
+   */
   const grant = (group: string, fromMs: number, untilMs: number) => {
     index += 1;
     const right = { group, permissive: false, fromMs: fromMs + 1_000, untilMs: untilMs + 1_000 };
@@ -64,7 +66,7 @@ const watching = () => {
   return { watched, grant, show, say, found };
 };
 
-test('greens that follow each other inside their rights of way violate nothing', () => {
+test('consecutive greens within their rights of way violate no invariant', () => {
   const { watched, grant, show, found } = watching();
   grant('N', 1_000, 20_000);
   grant('E', 20_400, 40_000);
@@ -77,7 +79,7 @@ test('greens that follow each other inside their rights of way violate nothing',
   expect(watched.streets.counts).toEqual({ grants: 2, releases: 0, greens: 2 });
 });
 
-test('never two greens: conflicting lamps of two cabinets are detected at once', () => {
+test('never two greens: detects conflicting lamps at two cabinets immediately', () => {
   const { grant, show, found } = watching();
   grant('N', 1_000, 20_000);
   grant('E', 1_000, 20_000);
@@ -86,7 +88,7 @@ test('never two greens: conflicting lamps of two cabinets are detected at once',
   expect(found()).toEqual(['never two greens']);
 });
 
-test('never two greens: a green that starts before the other group is cleared is detected, without tolerance', () => {
+test('never two greens: detects a green that starts during the clearance of a conflicting group, with no tolerance', () => {
   const { grant, show, found } = watching();
   grant('N', 1_000, 20_000);
   grant('E', 19_000, 40_000);
@@ -97,7 +99,7 @@ test('never two greens: a green that starts before the other group is cleared is
   expect(found()).toEqual(['never two greens']);
 });
 
-test('greens have a right: a green without a right of way, before it or beyond it is detected', () => {
+test('greens have a right: detects a green before, after or without a right of way', () => {
   for (const [fromMs, endMs] of [
     [700, 15_000],
     [2_000, 16_500],
@@ -113,7 +115,7 @@ test('greens have a right: a green without a right of way, before it or beyond i
   expect(found()).toEqual(['greens have a right']);
 });
 
-test('greens are kept: a green that ends before its known end is detected', () => {
+test('greens are kept: detects a green that ends earlier than granted', () => {
   const { grant, show, found } = watching();
   grant('E', 1_000, 40_000);
   show(1_000, { E: 'green' });
@@ -122,8 +124,8 @@ test('greens are kept: a green that ends before its known end is detected', () =
 });
 
 test.each([
-  ['has lost the time', { type: 'timekeeper.voided', reason: 'it jumped' }],
-  ['has to enter again', { type: 'holder.changed', mode: 'entering' }],
+  ['has lost clock synchronisation', { type: 'timekeeper.voided', reason: 'it jumped' }],
+  ['must register again', { type: 'holder.changed', mode: 'entering' }],
 ] as const)('greens are kept: a holder that %s may end its green early', (_, event) => {
   const { grant, show, say, found } = watching();
   grant('E', 1_000, 40_000);

@@ -1,4 +1,4 @@
-/** The comparison of answers accepts what the protocol leaves open, and nothing else. */
+/** Tests that the response comparison accepts exactly the variations that the protocol permits. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Heard, Message, Send } from '../../../protocol/cluster/event.ts';
@@ -62,17 +62,17 @@ const fault = ({
 
 describe('an exchange is correct', () => {
   test.each<[string, Row]>([
-    ['if no answer is expected and none comes', {}],
+    ['if no response is expected and none arrives', {}],
     [
-      'if the answer is equal, in any order of fields',
+      'if the response equals the expected one, in any field order',
       { expected: [send(vote(true))], received: [said(vote(true))] },
     ],
     [
-      'if the answer comes twice',
+      'if the response arrives twice',
       { expected: [send(ack(8))], received: [said(ack(8)), said(ack(8))] },
     ],
     [
-      'if it acknowledges less than matches, but everything that was sent',
+      'if the acknowledgement is below the match index but covers all entries of the request',
       { expected: [send(ack(8))], received: [said(ack(6))] },
     ],
     [
@@ -80,7 +80,7 @@ describe('an exchange is correct', () => {
       { expected: [send(nack(3))], hasJustRequestedEntries: true },
     ],
     [
-      'if after a heartbeat it requests entries from its commit index on',
+      'if the node responds to a heartbeat by requesting entries from the commit index',
       { asked: beat, expected: [send(nack(7))], received: [said(nack(5))] },
     ],
   ])('%s', (_, row) => {
@@ -88,45 +88,45 @@ describe('an exchange is correct', () => {
   });
 });
 
-describe('an exchange is wrong', () => {
+describe('an exchange is incorrect', () => {
   test.each<[string, Row, RegExp]>([
     [
-      'if no answer comes',
+      'if no response arrives',
       { expected: [send(ack(6))] },
-      /it said nothing; the machines say replica.ack/,
+      /the node sent nothing; expected replica.ack/,
     ],
     [
-      'if an answer comes that is not expected',
+      'if an unexpected response arrives',
       { received: [said(ack(6))] },
-      /index 6.* to a; the machines say nothing/,
+      /index 6.* to a; expected nothing/,
     ],
     [
-      'if the answer goes to another peer',
+      'if the response is sent to the wrong peer',
       { expected: [send(ack(6))], received: [said(ack(6), 'b')] },
       /to b; .* to a/,
     ],
     [
-      'if the answer is the opposite',
+      'if the node grants a vote that it should reject',
       { expected: [send(vote(false))], received: [said(vote(true))] },
       /granted true.*granted false/,
     ],
     [
-      'if it acknowledges more than matches',
+      'if the acknowledgement is above the match index',
       { expected: [send(ack(8))], received: [said(ack(9))] },
       /index 9/,
     ],
     [
-      'if it acknowledges less than was sent',
+      'if the acknowledgement does not cover all entries of the request',
       { expected: [send(ack(8))], received: [said(ack(5))] },
       /index 5/,
     ],
     [
-      'if the answer is from another term',
+      'if the response has a different term',
       { expected: [send(ack(8))], received: [said(ack(8, 2))] },
       /term 2/,
     ],
     [
-      'if after a gap it requests entries from the wrong index',
+      'if the node requests entries from the wrong index after a gap',
       { expected: [send(nack(4))], received: [said(nack(3))] },
       /index 3/,
     ],
@@ -135,7 +135,7 @@ describe('an exchange is wrong', () => {
   });
 });
 
-test('the reference node answers as our machines do, and reports their state', () => {
+test('the reference node responds like the real machines and reports their state', () => {
   const reference = new ReferenceNode({ id: 'n1', store: 's1', timing: lan(), group: 'g' });
   const a = { id: 'a', incarnation: 1 };
   expect(reference.status).toEqual({ term: 0, leader: null, index: 0, commit: 0 });
@@ -148,19 +148,19 @@ test('the reference node answers as our machines do, and reports their state', (
   ]);
 });
 
-test('a requirement that was broken once has failed, however often it was kept', () => {
+test('a requirement fails on its first violation, even if other checks of it passed', () => {
   const verdicts = new Verdicts();
   verdicts.check('once', true, () => '');
   verdicts.check('once', false, () => 'twice');
   verdicts.check('once', false, () => 'again');
-  verdicts.skip('leaves', 'nobody stops it');
+  verdicts.skip('leaves', 'no stop was requested');
   const of = (id: string) => verdicts.list().find((one) => one.id === id);
   expect(of('once')).toMatchObject({ verdict: 'failed', times: 3, detail: 'twice' });
-  expect(of('leaves')).toMatchObject({ verdict: 'not asked', detail: 'nobody stops it' });
+  expect(of('leaves')).toMatchObject({ verdict: 'not asked', detail: 'no stop was requested' });
   expect(of('again')).toMatchObject({ verdict: 'not reached', times: 0 });
 });
 
-test('every requirement names a place that exists in docs/protocol.md', () => {
+test('every requirement refers to an existing section of docs/protocol.md', () => {
   const text = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
   const life = text.slice(
     text.indexOf('\n## Life cycle\n'),

@@ -1,11 +1,11 @@
-/** Scripts go on when their time is over, even if nothing happens. */
+/** Tests that a waiting script resumes on its timeout, even if no event occurs. */
 import { expect, test } from 'vitest';
 import { type Script, ScriptRunner } from '../../../simulation/conformance/script-runner.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 
-test('a wait ends with its timer, even if the timer fires a little early', async () => {
+test('a wait times out when its timer fires, even if the timer fires slightly early', async () => {
   const clock = new VirtualClock();
-  // As the timers of a host do.
+  // Real timers can also fire slightly early.
   const setTimeout = (act: () => void, ms: number) => clock.setTimeout(act, ms - 0.5);
   const runner = new ScriptRunner({ ...clock, setTimeout });
   let came: boolean | undefined;

@@ -1,8 +1,7 @@
 /**
- * Tests the conformance run on a virtual clock. Our own node meets every requirement. If a node's
- * messages are altered on their way out, the run reports the requirement that each alteration
- * breaks.
- *
+ * Tests the conformance run on a virtual clock. A Greenwave node meets every requirement. If the
+ * node's outgoing messages are altered, the run reports the requirement that each alteration
+ * violates.
  * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
@@ -17,13 +16,13 @@ interface Wire extends Fields {
   readonly counter: number;
   readonly payload: Fields;
 }
-/** What is sent in the place of a message: itself, others, or nothing. */
+/** Returns the messages to send instead of a message: the original, altered copies, or none. */
 type Change = (message: Wire) => readonly Wire[];
 
 const text = new TextDecoder();
 const encoder = new TextEncoder();
 
-/** A transport that alters each outgoing message. */
+/** Wraps a transport so that it alters each outgoing message. */
 const changing = (inner: Transport, change: Change): Transport => ({
   open: async (handlers: Handlers): Promise<Port> => {
     const port = await inner.open(handlers);
@@ -44,15 +43,15 @@ const changing = (inner: Transport, change: Change): Transport => ({
   },
 });
 
-/** Time passes in small steps, so that disks are fast. */
+/** Virtual time advances in small steps, so that disk writes complete with little virtual delay. */
 const STEP_MS = 10;
-/** The node starts after the run has begun. */
+/** Delay between the start of the conformance run and the start of the node. */
 const LATER_MS = 1_000;
 
 interface Trying {
   readonly change?: Change;
   readonly steps?: number;
-  /** No node is started. */
+  /** If true, no node is started. */
   readonly isAbsent?: boolean;
 }
 
@@ -73,7 +72,7 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: Trying) =
     waitMs: 10_000,
     leaveMs: 5_000,
     tell: (what) => {
-      if (what === 'stop it now') void place?.node.stop();
+      if (what === 'stop the node now') void place?.node.stop();
     },
   }).finally(() => {
     isOver = true;
@@ -91,16 +90,16 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: Trying) =
 const failed = ({ verdicts }: Findings) =>
   verdicts.flatMap(({ id, verdict }) => (verdict === 'failed' ? [id] : []));
 
-test('our own node meets every requirement', async () => {
+test('a Greenwave node meets every requirement', async () => {
   const { verdicts, ...rest } = await trial({ steps: 300 });
   expect(verdicts.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
   expect(rest).toEqual({ node: 'n1', others: [] });
 });
 
-test('without a node nothing is reached, and the reason is given', async () => {
+test('without a node, no requirement is reached and the reason is reported', async () => {
   const { verdicts, node, ended } = await trial({ isAbsent: true });
   expect(node).toBe(null);
-  expect(ended).toBe('nobody announced it within 10 s');
+  expect(ended).toBe('no node announced this address within 10 s');
   expect(new Set(verdicts.map(({ verdict }) => verdict))).toEqual(new Set(['not reached']));
 });
 
@@ -127,7 +126,7 @@ const everyOther = (type: string) => (): Change => {
 
 const number = (value: unknown): number => value as number;
 
-/** Lets only the first message of a type pass. */
+/** Drops all messages of a type except the first. */
 const once = (type: string) => (): Change => {
   let count = 0;
   return (message) => {
@@ -151,34 +150,38 @@ describe('a node that', () => {
       () => (message) => [{ ...message, timestamp: 1_700_000_000_000 }],
     ],
     ['sends a field of the wrong type', 'form', fields('detector.beat', () => ({ commit: '1' }))],
-    ['announces another contract', 'contract', announced({ contract: '0123456789abcdef' })],
-    ['joins without asking', 'joins', announced({ asks: false })],
     [
-      'answers a challenge with another store',
+      'announces a different cluster configuration',
+      'contract',
+      announced({ contract: '0123456789abcdef' }),
+    ],
+    ['joins without setting `asks`', 'joins', announced({ asks: false })],
+    [
+      'responds to a challenge with a different store id',
       'challenged',
       fields('membership.present', () => ({ store: 'x' })),
     ],
-    ['sends half of its heartbeats', 'beats', everyOther('detector.beat')],
+    ['sends only half of its heartbeats', 'beats', everyOther('detector.beat')],
     [
-      'omits for whom it was probed',
+      'omits the `for` field in its response to a probe',
       'probed',
       of('detector.alive', (message) => [{ ...message, payload: {} }]),
     ],
     [
-      'vouches for an earlier incarnation',
+      'sends an indirect ack for an earlier incarnation',
       'helps',
       fields('detector.vouch', () => ({ peerIncarnation: 7 })),
     ],
-    ['requests the state only once', 'fetches', once('replica.fetch')],
+    ['requests the snapshot only once', 'fetches', once('replica.fetch')],
     [
-      'requests the next part at the wrong offset',
+      'requests the next snapshot chunk at the wrong offset',
       'parts',
       fields('replica.fetch', ({ offset }) => ({
         offset: number(offset) + 1 * Math.sign(number(offset)),
       })),
     ],
     [
-      'proposes its admission with another store',
+      'requests admission with a different store id',
       'admits',
       fields('replica.propose', ({ command }) => ({
         command: { ...(command as Fields), store: 'x' },
@@ -196,25 +199,25 @@ describe('a node that', () => {
       fields('replica.nack', ({ index }) => ({ index: number(index) + 1 })),
     ],
     [
-      'names a commit index that is too high',
+      'reports a commit index that is too high',
       'commits',
       fields('detector.beat', ({ commit }) => ({ commit: number(commit) + 1 })),
     ],
     ['grants every pre-vote', 'led', fields('election.lean', () => ({ granted: true }))],
     ['grants every vote', 'once', fields('election.vote', () => ({ granted: true }))],
     [
-      'answers with an earlier term',
+      'responds with an earlier term',
       'terms',
       fields('election.vote', ({ term }) => ({ term: number(term) - 2 })),
     ],
     [
-      'claims to lead without an election',
+      'claims leadership without an election',
       'alone',
       fields('detector.beat', () => ({ leader: 'n1' })),
     ],
-    ['grants leases of any round', 'lease', fields('lease.grant', () => ({ round: 5 }))],
-    ['says goodbye once', 'leaves', once('membership.goodbye')],
-  ])('%s breaks the requirement "%s"', async (_, id, change) => {
+    ['grants leases for the wrong round', 'lease', fields('lease.grant', () => ({ round: 5 }))],
+    ['sends `membership.goodbye` only once', 'leaves', once('membership.goodbye')],
+  ])('%s violates the requirement "%s"', async (_, id, change) => {
     const found = await trial({ change: change() });
     expect(failed(found)).toContain(id);
   });

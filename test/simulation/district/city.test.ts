@@ -1,6 +1,6 @@
 /**
- * The parts of a simulated city: random numbers, clocks, event loops and disks. Also proves that a
- * run is reproducible.
+ * Tests the components of the simulation: random numbers, clocks, event loops and disks. Also
+ * proves that a run is reproducible.
  */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
-test('a seed draws the same numbers again, and each stream draws its own', () => {
+test('a seed always generates the same numbers, and each stream has its own sequence', () => {
   const draw = (seed: number, name: string) => {
     const stream = random(seed, name);
     return Array.from({ length: 5 }, () => stream.below(1_000));
@@ -37,7 +37,7 @@ test('random numbers are evenly distributed', () => {
 });
 
 test.each([1, 7, 25, 120])(
-  'a generated town of %i intersections passes the checks of a district file',
+  'a generated district of %i intersections passes district file validation',
   (count) => {
     const { timing, discovery, ...rest } = town(count);
     const result = checkDistrict(JSON.parse(JSON.stringify({ ...rest, timing, discovery })));
@@ -58,7 +58,7 @@ test('timers on a drifting clock never fire early', () => {
   expect(due[0]).toBeLessThan(6_100.01);
 });
 
-test('after a stall, an event loop first fires its timers and then handles what arrived', () => {
+test('after a stall, an event loop fires its timers before it handles queued input', () => {
   const virtual = new VirtualClock();
   const loop = new EventLoop(new HostClock(virtual));
   const seen: string[] = [];
@@ -73,13 +73,13 @@ test('after a stall, an event loop first fires its timers and then handles what 
   expect(seen).toEqual(['timer 50', 'datagram']);
 });
 
-test('timers that arm each other without end at one instant cause a failure', () => {
+test('an infinite loop of zero-delay timers throws an error', () => {
   const virtual = new VirtualClock();
   const again = () => {
     virtual.setTimeout(again, 0);
   };
   again();
-  expect(() => virtual.run(1)).toThrow('timers ring on and on at 0 ms');
+  expect(() => virtual.run(1)).toThrow('infinite timer loop at 0 ms');
 });
 
 test('a process in a busy loop of timers is reported once a second', () => {
@@ -94,10 +94,10 @@ test('a process in a busy loop of timers is reported once a second', () => {
   expect(told).toEqual([]);
   again(0);
   virtual.run(3_004);
-  expect(told).toEqual([expect.stringMatching(/^501 of its timers have rung within \d/)]);
+  expect(told).toEqual([expect.stringMatching(/^busy loop: 501 timers fired within \d/)]);
 });
 
-test('a process that has ended runs nothing more', () => {
+test('a process that has exited runs no more callbacks', () => {
   const virtual = new VirtualClock();
   const loop = new EventLoop(new HostClock(virtual));
   const seen: string[] = [];
@@ -123,7 +123,7 @@ const opened = (seed = 1) => {
   return { clock, disk, open, vote };
 };
 
-test('confirmed writes survive a crash, and so does a prefix of the others', () => {
+test('confirmed writes and a prefix of the unconfirmed writes survive a crash', () => {
   const { clock, disk, open, vote } = opened();
   const first = open();
   const told: number[] = [];
@@ -152,7 +152,7 @@ test('a wiped disk is a new, empty store', () => {
   const second = open();
   expect(second.id).not.toBe(first.id);
   expect(second.recovered.vote.term).toBe(0);
-  // The store's count of incarnations is lost too, so other nodes may know a later one.
+  // The store's incarnation counter is lost too, so other nodes may have seen a newer incarnation.
   expect(second.incarnation).toBe(first.incarnation);
   expect(
     disk.open(
@@ -166,7 +166,7 @@ test('a wiped disk is a new, empty store', () => {
 test.each([
   ['done', 100, 'g'],
   ['lost in a crash', 0, undefined],
-] as const)('a disk is replaced by a new store in one atomic step: %s', (_, ms, group) => {
+] as const)('a store reset is atomic: %s', (_, ms, group) => {
   const { clock, disk, open, vote } = opened();
   const first = open();
   first.write(vote(5), () => {});
@@ -185,7 +185,7 @@ test.each([
   expect(second.incarnation).toBe(2);
 });
 
-test('a city without faults converges, and stays converged when all nodes stall for a moment', async () => {
+test('a simulation without faults converges, and stays converged when all nodes stall briefly', async () => {
   const city = createCity({ seed: 5, district: 4 });
   city.start();
   proposePlans(city, 1_000);
@@ -197,7 +197,7 @@ test('a city without faults converges, and stays converged when all nodes stall 
   expect(city.violations).toEqual([]);
 });
 
-test('the same seed writes the same journal, byte for byte, and another seed writes another', async () => {
+test('the same seed produces a byte-identical journal, and another seed produces a different one', async () => {
   const digest = async (seed: number) => {
     const hash = createHash('sha256');
     let lines = 0;

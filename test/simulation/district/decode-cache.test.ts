@@ -1,4 +1,7 @@
-/** Bytes that many nodes receive are decoded once, and no node can change what another receives. */
+/**
+ * Tests that a buffer received by many nodes is decoded only once, and that no node can modify the
+ * message that the others receive.
+ */
 import { expect, test } from 'vitest';
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import type { HeardAs } from '../../../protocol/cluster/event.ts';
@@ -7,7 +10,7 @@ import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 const sender = { id: 'n1', group: 'g', incarnation: 1, counter: 1, timestamp: 0 };
 const bytes = () => encode({ type: 'detector.ask', peer: 'n2' }, sender);
 
-test('the same bytes give the same object, and equal bytes in another buffer give a new one', () => {
+test('the same buffer decodes to the same object, and a copy of the buffer to a new one', () => {
   const first = bytes();
   expect(decodeOnce(first)).toBe(decodeOnce(first));
   expect(decodeOnce(bytes())).not.toBe(decodeOnce(first));
@@ -22,13 +25,13 @@ test('a shared message is deeply frozen', () => {
   expect(() => Object.assign(message, { from: 'n3' })).toThrow(TypeError);
 });
 
-test('bytes that are rejected once are rejected again', () => {
+test('the rejection of an invalid buffer is cached', () => {
   const broken = new Uint8Array([123]);
   expect(decodeOnce(broken)).toEqual({ refused: 'not JSON', fault: 'not JSON' });
   expect(decodeOnce(broken)).toBe(decodeOnce(broken));
 });
 
-test('equal commands become one object, whichever message carries them', () => {
+test('equal commands in different messages share one object', () => {
   const entryOf = (prevIndex: number) => {
     const command = { kind: 'term.open' as const, leader: 'n1' };
     const entries = [{ term: 1, command }];

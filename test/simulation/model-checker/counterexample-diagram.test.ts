@@ -1,6 +1,4 @@
-/**
- * The diagram of a counterexample, which people read when the model checker has found a violation.
- */
+/** Tests the counterexample diagram that is printed when the model checker finds a violation. */
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
@@ -25,23 +23,25 @@ const election = electionModel({
   bounds,
 });
 
-/** Draws the shortest path to a transition for which `is` is true. */
+/** Renders the shortest path to a transition that satisfies the predicate. */
 const wayTo = (is: (transition: Transition) => boolean): string => {
   const model: Model = {
     ...election,
-    stepProperties: [(transition) => (is(transition) ? 'it has come to this' : undefined)],
+    stepProperties: [
+      (transition) => (is(transition) ? 'the target transition was reached' : undefined),
+    ],
   };
   const space = new StateSpace(model);
   const { moves, wrong } = explore(space);
   return diagramOf(space, moves, wrong);
 };
 
-test('shows timeouts, writes, state changes, and for each message the row that sent it', async () => {
+test('shows timeouts, writes, state changes, and the step in which each message was sent', async () => {
   const leads = ({ after }: Transition) => after.stateOf('election') === 'leader';
   await expect(wayTo(leads)).toMatchFileSnapshot('../../golden/diagram-election.txt');
 });
 
-test('shows crashes, the writes that they lose, and restarts', async () => {
+test('shows crashes, lost writes and restarts', async () => {
   const returns = ({ stimulus, after }: Transition) =>
     stimulus.kind === 'start' &&
     after.local.node === 'b' &&
@@ -50,7 +50,7 @@ test('shows crashes, the writes that they lose, and restarts', async () => {
   await expect(wayTo(returns)).toMatchFileSnapshot('../../golden/diagram-crash.txt');
 });
 
-test('shows lost messages, and messages that arrive and stay in flight', async () => {
+test('shows lost and duplicated messages', async () => {
   const space = new StateSpace(election);
   const first = pick(space, space.initial, ({ details }) => details.stimulus.kind === 'fire');
   const kept = pick(space, first.next, ({ details }) => details.kind === 'keep');
@@ -61,7 +61,7 @@ test('shows lost messages, and messages that arrive and stay in flight', async (
 
 type Described = ReturnType<StateSpace['describe']> & { readonly move: number };
 
-/** The first move from a state for which `is` is true. */
+/** Returns the first move from a state that satisfies the predicate. */
 const pick = (
   space: StateSpace,
   state: Int32Array,

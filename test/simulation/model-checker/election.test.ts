@@ -1,6 +1,7 @@
 /**
- * Checks the election exhaustively: every order of deliveries, losses, duplicates, timeouts,
- * crashes and restarts of a few nodes within bounds. It runs the same machines as a real node.
+ * Model-checks the election: every interleaving of deliveries, losses, duplicates, timeouts,
+ * crashes and restarts of a few nodes, within bounds. The model runs the same machines as a real
+ * node.
  */
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
@@ -9,37 +10,37 @@ import type { Model } from '../../../simulation/model-checker/model.ts';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
 
 test(
-  'every state of three nodes and one new term satisfies the properties',
+  'all properties hold in every state with three nodes and one new term',
   () => expectExhausted(modelOf('election')),
   SEARCH_MS,
 );
 
 test(
-  'every state of three nodes and two new terms has at most one leader a term',
+  'there is at most one leader per term in every state with three nodes and two new terms',
   { tags: 'long', timeout: SEARCH_MS },
   () => expectExhausted(modelOf('elections')),
 );
 
 test(
-  'every state of five nodes has at most one leader a term',
+  'there is at most one leader per term in every state with five nodes',
   { tags: 'long', timeout: SEARCH_MS },
   () => expectExhausted(modelOf('election-of-five')),
 );
 
-test('a violated property is found by a shortest path', () => {
+test('a violated property is reported with a shortest counterexample', () => {
   const model = modelOf('election');
   const noLeader: Model = {
     ...model,
     stepProperties: [
       ...model.stepProperties,
       ({ events }) =>
-        events.some(({ type }) => type === 'election.elected') ? 'somebody leads' : undefined,
+        events.some(({ type }) => type === 'election.elected') ? 'a leader was elected' : undefined,
     ],
   };
   const found = explore(new StateSpace(noLeader));
   expect(found).toMatchObject({
     verdict: 'violated',
-    wrong: expect.stringContaining('somebody leads'),
+    wrong: expect.stringContaining('a leader was elected'),
   });
   expect(found.moves.length).toBeLessThan(12);
 }, 60_000);

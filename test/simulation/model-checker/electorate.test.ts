@@ -1,10 +1,12 @@
-/** Checks the electorate exhaustively, with time. Voters fail and return at any moment. */
+/**
+ * Model-checks the electorate with a timed model in which voters may fail and recover at any time.
+ */
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import { electorate } from '../../../simulation/model-checker/models/electorate.ts';
 
-test('a dead voter is retired only once it has settled, and a majority of running voters always remains', () => {
+test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', () => {
   const space = new StateSpace(electorate);
   const { verdict, states, transitions, depth } = explore(space);
   expect({ verdict, states, transitions, depth }).toEqual({

@@ -1,11 +1,11 @@
 /**
- * Compares the model checker's pure node with real actors. Both run the same concerns, joined by
- * the real bus, and get the same stimuli. The same events must pass over the bus in the same order,
- * and the same timers and alarms must be armed afterwards.
+ * Compares the model checker's pure node with real actors. Both run the same machines, connected by
+ * the real event bus, and receive the same stimuli. The same events must pass over the bus in the
+ * same order, and the same delays and timers must be pending afterwards.
  *
- * The clock of the actors leaps at every stimulus. In an untimed model every wait may be over at
- * any moment, and the pure node drops what only matters with time. Tickets and timestamps are
- * therefore not compared.
+ * The actors' clock jumps forward at every stimulus, because in an untimed model any timeout may
+ * expire at any point. The pure node omits data that matters only in a timed model, so tickets and
+ * timestamps are not compared.
  */
 
 import { expect, test } from 'vitest';
@@ -27,7 +27,9 @@ import {
 
 const SEQUENCES = 200;
 const STIMULI = 60;
-/** Longer than any wait, so that everything that time can end has ended. */
+/**
+ * Clock advance per stimulus. It exceeds every timeout, so all deadlines have passed afterwards.
+ */
 const LEAP_MS = 1e6;
 const LETTERS_MAX = 12;
 
@@ -42,7 +44,7 @@ const { setup: nodes } = replicaModel({
   bounds: { crashes: 1, drops: 1, duplicates: 1, timeouts: 1, beats: 1, requests: 1, letters: 1 },
 });
 const names = Object.keys(nodes.concerns);
-/** What both ways of running a node must have in common. */
+/** The observations that must be equal for the pure node and the real actors. */
 interface Seen {
   readonly events: readonly string[];
   readonly timers: readonly string[];
@@ -57,7 +59,9 @@ const comparable = (event: object): string =>
     return isPlain ? Object.fromEntries(Object.entries(value).sort()) : value;
   });
 
-/** A node of real actors with the real bus. Its effects complete only when the test says so. */
+/**
+ * A node made of real actors and the real event bus. The test decides when each effect completes.
+ */
 class ActorNode {
   readonly #actor;
   readonly #put: (event: Emitted | Omit<Heard, 'at'>) => void;
@@ -65,7 +69,7 @@ class ActorNode {
   #events: BusEvent[] = [];
   readonly #alarms = new Set<string>();
   readonly #writes: Write[] = [];
-  /** How to fire each timer that XState has scheduled. */
+  /** The callback of each timer that XState has scheduled. */
   readonly #fires = new Map<object, () => void>();
 
   constructor({ concerns, inputs, startEvents }: NodeSetup, { node, disk }: NodeState) {
@@ -147,7 +151,7 @@ class ActorNode {
 
   #arm(fire: () => void): object {
     const fresh = this.#scheduled().find(({ one }) => !this.#fires.has(one));
-    if (!fresh) throw new Error('a timer was set that nobody scheduled');
+    if (!fresh) throw new Error('setTimeout was called without a matching scheduled event');
     this.#fires.set(fresh.one, fire);
     return fresh.one;
   }
@@ -160,8 +164,9 @@ class ActorNode {
 }
 
 /**
- * Mostly deliveries and writes, and sometimes timeouts or client requests. Clients only ask the
- * leader, as in every model, because a forwarded request would carry a ticket that is not compared.
+ * Returns the candidates for the next stimulus: mostly deliveries and writes, sometimes timeouts or
+ * client requests. As in every model, clients send requests only to the leader, because a forwarded
+ * request would carry a ticket, and tickets are not compared.
  */
 const choicesOf = (view: NodeView, letters: readonly Envelope[], chance: Random): Stimulus[] => {
   const { local } = view;
@@ -181,8 +186,8 @@ const choicesOf = (view: NodeView, letters: readonly Envelope[], chance: Random)
 };
 
 /**
- * Runs one sequence of stimuli both ways. Returns how many events passed over the buses, and their
- * types.
+ * Runs one sequence of stimuli on both the pure nodes and the real actors. Returns the number and
+ * the types of the events that passed over the buses.
  */
 const play = (model: NodeModel, chance: Random): { eventCount: number; types: Set<string> } => {
   const locals = nodes.nodes.map((node) => model.down(node, { vote: { term: 1, votedFor: null } }));
@@ -200,7 +205,7 @@ const play = (model: NodeModel, chance: Random): { eventCount: number; types: Se
       : chance.pick(choicesOf(new NodeView(model, before), letters, chance));
     const outcome = model.take(before, stimulus);
     locals[node] = outcome.local;
-    // Some envelopes are lost, and some arrive again.
+    // Some messages are lost, and some are delivered again.
     if (stimulus.kind === 'receive' && chance.chance(0.9)) {
       letters = letters.filter((envelope) => envelope !== stimulus.envelope);
     }
@@ -226,7 +231,7 @@ const play = (model: NodeModel, chance: Random): { eventCount: number; types: Se
   return { eventCount, types };
 };
 
-test('a pure node puts the same events on its bus in the same order as actors do', {
+test('a pure node emits the same bus events in the same order as real actors', {
   tags: 'long',
   timeout: 120_000,
 }, () => {

@@ -1,4 +1,4 @@
-/** Searches a model completely and checks the result. */
+/** Searches a model exhaustively and checks the result. */
 import { expect } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
@@ -6,21 +6,21 @@ import type { Model } from '../../../simulation/model-checker/model.ts';
 import { models } from '../../../simulation/model-checker/models/all-models.ts';
 
 /**
- * The least number of states in a second of processor time. It is half of what the slowest search,
- * that of rights of way, reaches while the other core is busy too (`npx greenwave check
- * rights-called` prints it).
+ * Minimum number of states per second of CPU time. This is half the rate of the slowest search
+ * (rights of way) while the other core is also busy. `npx greenwave check rights-called` prints
+ * that rate.
  */
 const RATE_MIN = 10_000;
 
 export const modelOf = (name: string): Model => {
   const model = models.find((one) => one.name === name);
-  if (!model) throw new Error(`there is no model ${name}`);
+  if (!model) throw new Error(`unknown model ${name}`);
   return model;
 };
 
 /**
- * Every state was visited and none is wrong, the search has its known size, and everything that
- * must happen somewhere has happened.
+ * Asserts that the search visits every state without a violation, has the expected size, and
+ * satisfies every reachability property.
  */
 export const expectExhausted = (model: Model): void => {
   const began = process.cpuUsage();
@@ -36,5 +36,5 @@ export const expectExhausted = (model: Model): void => {
   expect(states / ((user + system) / 1e6)).toBeGreaterThan(RATE_MIN);
 };
 
-/** The time limit on shared processors for a search that takes half a minute alone. */
+/** Timeout for a search that takes 30 seconds on an idle machine, with a margin for shared CPUs. */
 export const SEARCH_MS = 300_000;

@@ -1,7 +1,6 @@
 /**
- * Checks genesis exhaustively: ballots of nodes without a group, with losses and a crash within
- * bounds. It runs the same machine as a real node.
- *
+ * Model-checks cluster bootstrap: ballots among nodes that have no cluster yet, with a bounded
+ * number of message losses and one crash. The model runs the same machine as a real node.
  * @module-tag long
  * @module-tag repeated
  */
@@ -9,7 +8,7 @@ import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
 
 test(
-  'one district never founds two groups while it expects the same nodes',
+  'a district never bootstraps two clusters while it expects the same nodes',
   () => expectExhausted(modelOf('genesis')),
   SEARCH_MS,
 );

@@ -1,6 +1,6 @@
 /**
- * Checks the lease exhaustively, with time: clocks with the greatest drift, late alarms, stalls,
- * and every order of everything else. Also tests how the models keep time.
+ * Model-checks the lease with a timed model: maximum clock drift, late timers, stalls, and every
+ * interleaving of the other events. Also tests how the models represent time.
  */
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
@@ -17,7 +17,7 @@ import type { Model } from '../../../simulation/model-checker/model.ts';
 import { lease } from '../../../simulation/model-checker/models/lease.ts';
 
 const search = { tags: ['long', 'repeated'], timeout: 120_000 };
-test('no two nodes ever serve reads at the same instant, and reads never go back', search, () => {
+test('no two nodes serve reads at the same time, and no read is stale', search, () => {
   const space = new StateSpace(lease);
   const { verdict, states, transitions, depth } = explore(space);
   expect({ verdict, states, transitions, depth }).toEqual({
@@ -27,14 +27,14 @@ test('no two nodes ever serve reads at the same instant, and reads never go back
   expect([...space.reached].sort()).toEqual(Object.keys(lease.sometimes).sort());
 });
 
-test('a diagram shows by how much each clock advances', async () => {
+test('a diagram shows how far each clock advances', async () => {
   const small: Model = {
     ...lease,
     reachabilityStepsMax: 0,
     bounds: { ...lease.bounds, crashes: 0, drops: 0, duplicates: 0 },
     stepProperties: [
       ({ stimulus, envelopes }) =>
-        stimulus.kind === 'ring' && envelopes.length > 0 ? 'a round is sent again' : undefined,
+        stimulus.kind === 'ring' && envelopes.length > 0 ? 'a renewal round is retried' : undefined,
     ],
   };
   const space = new StateSpace(small);
@@ -44,7 +44,7 @@ test('a diagram shows by how much each clock advances', async () => {
 
 const time: Time = { concerns: ['lease'], advances: [1, 2], latenessMax: 1 };
 
-test('an alarm comes nearer as the clock advances, and never becomes later than allowed', () => {
+test('a timer’s remaining time decreases as the clock advances, and its lateness is bounded', () => {
   expect(advanceDeadlines({ 'lease:round': 3 }, 2, time)).toEqual({ 'lease:round': 1 });
   expect(advanceDeadlines({ 'lease:round': 1 }, 2, time)).toEqual({ 'lease:round': -1 });
   expect(advanceDeadlines({ 'lease:round': -1 }, 2, time)).toEqual({ 'lease:round': -1 });
@@ -52,13 +52,13 @@ test('an alarm comes nearer as the clock advances, and never becomes later than 
   expect(isLate({ 'lease:round': 0 }, 2, time)).toBe(true);
 });
 
-test('alarms of concerns without time have no deadline', () => {
+test('timers of untimed machines have no deadline', () => {
   expect(isTimed(time, 'lease:round')).toBe(true);
   expect(isTimed(time, 'election:quorum')).toBe(false);
   expect(isTimed(undefined, 'lease:round')).toBe(false);
 });
 
-test('timestamps move back as the clock advances, and expired ones stay at zero', () => {
+test('timestamps shift back as the clock advances, and expired ones stay at zero', () => {
   const timing = { leaseMs: 2 };
   const moved = (context: object) => shifts['lease']?.({ timing, ...context }, 2);
   expect(moved({ barredUntilMs: 3, untilMs: 1, sentAt: -1 })).toMatchObject({

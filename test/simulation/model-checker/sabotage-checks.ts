@@ -1,6 +1,6 @@
 /**
- * The searches that must detect deliberate faults. They are small, each runs on a copy of the
- * source, and their openings bring the nodes to the situation in which the fault matters.
+ * The model checker searches that must detect deliberate faults. Each search is small and runs on a
+ * copy of the source. Its opening steps bring the nodes into the state in which the fault matters.
  */
 
 import { logKey } from '../../../machines/consensus/log.ts';
@@ -17,7 +17,7 @@ import type * as Rights from '../../../simulation/model-checker/models/rights.ts
 import type * as Voters from '../../../simulation/model-checker/models/voters.ts';
 import type { NodeView } from '../../../simulation/model-checker/node-model.ts';
 
-/** The models and rules of a copy of the source. */
+/** The model and rule modules, loaded from a copy of the source. */
 export interface CopiedModels {
   readonly election: typeof Election;
   readonly replica: typeof ReplicaModel;
@@ -46,7 +46,7 @@ interface ElectionOptions {
   readonly within: Partial<Bounds>;
 }
 
-/** A faulty machine may request writes without end. */
+/** Limits pending writes, because a faulty machine may request writes indefinitely. */
 const WRITES_MAX = 2;
 
 const three = ['a', 'b', 'c'];
@@ -181,11 +181,11 @@ interface RightsOptions {
   readonly within: Partial<Bounds>;
 }
 
-/** One leader, and a preemption if the bounds allow requests. */
+/** Creates a rights-of-way model with one leader, and a preemption if the bounds allow requests. */
 const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOptions): Model =>
   rights.rightsModel({
     name: 'sabotaged rights',
-    title: 'two nodes of one intersection',
+    title: 'two nodes at one intersection',
     termMax: 1,
     called: 'north',
     gains: [2100],
@@ -198,13 +198,13 @@ const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOpti
   });
 
 export const checks = {
-  'rights where clocks drift': (models: CopiedModels) =>
+  'rights of way with clock drift': (models: CopiedModels) =>
     rightsWith(models, { gains: [1900, 2100], entriesMax: 3, within: { ticks: 6 } }),
 
-  'a turn that loses its protection': (models: CopiedModels) =>
+  'a protected turn that becomes permissive': (models: CopiedModels) =>
     rightsWith(models, { turns: true, entriesMax: 3, within: { ticks: 6 } }),
 
-  'rights that are given up before a crash': (models: CopiedModels) =>
+  'rights of way released before a crash': (models: CopiedModels) =>
     rightsWith(models, {
       called: 'west',
       maxGreenS: 5,
@@ -212,7 +212,7 @@ export const checks = {
       within: { crashes: 1, requests: 1, ticks: 4 },
     }),
 
-  'yellow flash by order, and back': (models: CopiedModels) =>
+  'an override to flashing amber and back': (models: CopiedModels) =>
     rightsWith(models, {
       called: 'west',
       orders: 'given',
@@ -221,7 +221,7 @@ export const checks = {
       within: { requests: 2 },
     }),
 
-  'signals after yellow flash': (models: CopiedModels) =>
+  'normal operation after flashing amber': (models: CopiedModels) =>
     rightsWith(models, {
       called: 'west',
       orders: 'standing',
@@ -233,13 +233,13 @@ export const checks = {
   'an election with a crash': (models: CopiedModels) =>
     electionWith(models, { within: { timeouts: 2, crashes: 1, letters: 3 } }),
 
-  'an election of two': (models: CopiedModels) =>
+  'an election with two nodes': (models: CopiedModels) =>
     electionWith(models, { nodes: ['a', 'b'], within: { timeouts: 2, letters: 3 } }),
 
   'two elections': (models: CopiedModels) =>
     electionWith(models, { termMax: 3, within: { timeouts: 3, letters: 3 } }),
 
-  'a log that grows by itself': (models: CopiedModels): Model => {
+  'a log that grows during a vote': (models: CopiedModels): Model => {
     const model = electionWith(models, { within: { timeouts: 1, requests: 1, letters: 3 } });
     const grown: Emitted = { type: 'replica.appended', index: 3, term: 1, matched: 0, commit: 0 };
     return {
@@ -249,7 +249,7 @@ export const checks = {
     };
   },
 
-  'a cut-off node returns': (models: CopiedModels): Model => {
+  'an isolated node that rejoins': (models: CopiedModels): Model => {
     const model = electionWith(models, { termMax: 3, within: { timeouts: 3, crashes: 1 } });
     const isCutOff = ({ local }: NodeView) => local.node === 'c';
     return {
@@ -262,10 +262,10 @@ export const checks = {
     };
   },
 
-  'a leader and its backups': (models: CopiedModels) =>
+  'a leader and its followers': (models: CopiedModels) =>
     replicaWith(models, { within: { requests: 1, duplicates: 1, drops: 1, crashes: 1 } }),
 
-  'a leader that was cut off returns': (models: CopiedModels): Model => ({
+  'an isolated leader that rejoins': (models: CopiedModels): Model => ({
     ...replicaWith(models, { termMax: 2, standing: ['b'], within: { requests: 2, beats: 1 } }),
     opening: [
       { node: 'a', fires: 'place' },
@@ -277,7 +277,7 @@ export const checks = {
     ],
   }),
 
-  'a node that lacks an entry stands': (models: CopiedModels): Model => ({
+  'a candidate that lacks an entry': (models: CopiedModels): Model => ({
     ...replicaWith(models, { termMax: 2, standing: ['c'], within: { timeouts: 1, letters: 6 } }),
     opening: [
       { node: 'a', fires: 'place' },
@@ -288,7 +288,7 @@ export const checks = {
     ],
   }),
 
-  'a leader dies before it commits': (models: CopiedModels): Model => ({
+  'a leader that fails before it commits': (models: CopiedModels): Model => ({
     ...replicaWith(models, { termMax: 2, standing: ['b'], within: { timeouts: 2, requests: 1 } }),
     opening: [
       { node: 'a', fires: 'place' },
@@ -296,15 +296,15 @@ export const checks = {
     ],
   }),
 
-  'a leader changes the voters twice': (models: CopiedModels): Model => ({
+  'two voter changes by one leader': (models: CopiedModels): Model => ({
     ...replicaWith(models, { within: { requests: 2 } }),
     requests: (view) =>
       view.stateOf('replica') === 'primary' ? [changeTo('a', 'b'), changeTo('a')] : [],
-    // The majority that would be needed changes on the way.
+    // The majority check is omitted, because the voter changes alter the required majority.
     invariant: models.replica.logsMatch,
   }),
 
-  'leases where clocks drift': ({ lease }: CopiedModels): Model => ({
+  'leases with clock drift': ({ lease }: CopiedModels): Model => ({
     ...lease.leaseModel({
       name: 'sabotaged lease',
       title: 'three nodes',
@@ -317,7 +317,7 @@ export const checks = {
     reachabilityStepsMax: 0,
   }),
 
-  'two leaders that each take a voter out': ({ voters }: CopiedModels): Model => ({
+  'two leaders that each remove a voter': ({ voters }: CopiedModels): Model => ({
     ...voters.votersModel({
       name: 'sabotaged voters',
       title: 'four voters',
@@ -327,7 +327,7 @@ export const checks = {
     reachabilityStepsMax: 0,
   }),
 
-  'a ballot of two': (models: CopiedModels) =>
+  'a ballot with two nodes': (models: CopiedModels) =>
     genesisWith(models, {
       nodes: ['a', 'b'],
       rounds: { a: 1, b: 1 },
@@ -337,13 +337,13 @@ export const checks = {
   'ballots with a crash': (models: CopiedModels) =>
     genesisWith(models, { within: { timeouts: 3, crashes: 1, letters: 3 } }),
 
-  'a ballot and the next': (models: CopiedModels) =>
+  'two consecutive ballots': (models: CopiedModels) =>
     genesisWith(models, { within: { timeouts: 4, letters: 4 } }),
 
-  'voters that come and go': ({ electorate }: CopiedModels): Model =>
+  'voters that fail and recover': ({ electorate }: CopiedModels): Model =>
     electorate.electorateModel({
       name: 'sabotaged electorate',
-      title: 'one leader of five voters',
+      title: 'one leader and five voters',
       members: ['a', 'b', 'c', 'd', 'e'],
       unstable: ['b', 'c', 'd'],
       bounds: bounds({ requests: 6, letters: 0 }),

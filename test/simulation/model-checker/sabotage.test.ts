@@ -1,12 +1,12 @@
 /**
- * Deliberate faults that the model checker must detect. Each one changes a guard, an action or an
+ * Deliberate faults that the model checker must detect. Each fault changes a guard, an action or an
  * assignment in a copy of the real machines. A search that misses a faulty machine would prove
- * nothing about a correct one. Each search also passes on the unchanged machines. The faults are made
- * in the copied source, so the machines need no hooks for them.
+ * nothing about a correct one. Each search must also pass on the unchanged machines. The faults are
+ * injected into the copied source, so the machines need no test hooks.
  *
- * Where a fault causes harm only after more terms than a search covers, the search checks the rule
- * of the paper itself (`simulation/model-checker/models/protocol-rules.ts`).
- *
+ * If a fault causes harm only after more terms than a search covers, the search checks the
+ * corresponding rule of the Raft paper directly
+ * (`simulation/model-checker/models/protocol-rules.ts`).
  * @module-tag long
  */
 import { afterAll, describe, expect, test } from 'vitest';
@@ -27,59 +27,60 @@ const ELECTORATE = 'machines/consensus/electorate.ts';
 const GENESIS = 'machines/membership/genesis.ts';
 const RIGHTS = 'machines/replicated-state/right-of-way.ts';
 
-const TWO_GREENS = /west and north are lit at one instant/;
-const FLASH_AND_GREEN = /one cabinet has a green while the other flashes by order/;
+const TWO_GREENS = /west and north are lit at the same time/;
+const FLASH_AND_GREEN =
+  /one cabinet shows green while the other flashes under an operator override/;
 
 const cases: Readonly<Record<string, Case>> = {
-  'a vote is given twice in a term': {
+  'a node votes twice in one term': {
     file: ELECTION,
     replace: '(event.term === context.term && context.votedFor === null)',
     by: '(event.term === context.term)',
     check: 'an election with a crash',
-    found: /had written its vote|both lead/,
+    found: /had persisted a vote|are both leaders/,
   },
   'a vote is not restored after a restart': {
     file: ELECTION,
     replace: '...stored,',
     by: '...stored, votedFor: null,',
     check: 'an election with a crash',
-    found: /had written its vote|both lead/,
+    found: /had persisted a vote|are both leaders/,
   },
-  'a vote is cast when its write is asked for': {
+  'a vote is sent before it is persisted': {
     file: ELECTION,
     replace: 'enqueue.emit(voteWrite(ticket, { term, votedFor: from }));',
     by: `enqueue.emit(voteWrite(ticket, { term, votedFor: from }));
       enqueue.emit(reply(context, { type: 'election.vote', to: from, term, granted: true }));`,
     check: 'an election with a crash',
-    found: /votes for \w in term 2; its disk says/,
+    found: /votes for \w in term 2, but its persisted vote is/,
   },
-  "a write's answer is taken for another's": {
+  'the completion of one write is attributed to another write': {
     file: ELECTION,
     replace: 'event.ticket === context.ticket;',
     by: 'true;',
     check: 'two elections',
-    found: /its disk says/,
+    found: /but its persisted vote is/,
   },
-  'half of the voters are a majority': {
+  'half of the voters count as a majority': {
     file: 'machines/consensus/quorum.ts',
     replace: 'count * 2 > voters.length',
     by: 'count * 2 >= voters.length',
-    check: 'an election of two',
-    found: /both lead in term 2/,
+    check: 'an election with two nodes',
+    found: /are both leaders in term 2/,
   },
-  'a log is not compared again when the vote is written': {
+  'logs are not compared again after the vote is persisted': {
     file: ELECTION,
     replace: 'context.claim.term === context.term &&\n      isUpToDate(context.claim, context),',
     by: 'context.claim.term === context.term,',
-    check: 'a log that grows by itself',
-    found: /holds 3@1 and votes for/,
+    check: 'a log that grows during a vote',
+    found: /whose log ends at 3@1, votes for/,
   },
-  'there is no pre-vote': {
+  'the pre-vote is skipped': {
     file: ELECTION,
     replace: "{ guard: 'mayStand', target: '#election.prospective' },",
     by: "{ guard: 'mayStand', target: '#election.candidate' },",
-    check: 'a cut-off node returns',
-    found: /which a majority hears, loses its term/,
+    check: 'an isolated node that rejoins',
+    found: /loses leadership although it is connected to a majority/,
   },
   'a leader ignores newer terms': {
     file: ELECTION,
@@ -87,203 +88,203 @@ const cases: Readonly<Record<string, Case>> = {
       "{ guard: 'isNewer', target: 'follower.leaderless', actions: ['stepDown', 'advance'] },\n          { actions: 'noteFollower' },",
     by: "{ actions: 'noteFollower' },",
     check: 'two elections',
-    found: /hears of term 3 and goes on leading/,
+    found: /receives term 3 but remains leader/,
   },
-  'a claim is accepted while a leader is heard from': {
+  'a follower with a live leader accepts a vote request': {
     file: ELECTION,
     replace: "{ guard: 'isRepeated', actions: 'answerClaim' },\n              {},",
     by: "{ guard: 'isRepeated', actions: 'answerClaim' },",
     check: 'two elections',
-    found: /follows \w, and heeds the claim of/,
+    found: /follows \w but accepts a vote request from/,
   },
-  'logs are not compared at voting': {
+  'logs are not compared before voting': {
     file: 'machines/consensus/quorum.ts',
     replace: '  theirs.lastTerm > mine.lastTerm ||',
     by: '  theirs.lastTerm > -mine.lastTerm ||',
-    check: 'a node that lacks an entry stands',
-    found: /leads in term 2 without committed entry 2/,
+    check: 'a candidate that lacks an entry',
+    found: /is leader in term 2 without committed entry 2/,
   },
   'an entry is acknowledged before it is durable': {
     file: 'machines/consensus/backup.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: matched + 0 * durable }',
-    check: 'a leader and its backups',
+    check: 'a leader and its followers',
     found: /acknowledges entry \d of term 1, which is not on its disk/,
   },
-  'entries are acknowledged that may not match': {
+  'a follower acknowledges entries beyond its match index': {
     file: 'machines/consensus/backup.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: durable + 0 * matched }',
-    check: 'a leader that was cut off returns',
+    check: 'an isolated leader that rejoins',
     found: /entry 3@2 is committed, but not on a majority of disks/,
   },
-  'a backup takes entries after others than the leader’s': {
+  'a follower appends entries without checking the previous term': {
     file: 'machines/consensus/backup.ts',
     replace: 'termAt(log, prevIndex) !== event.prevTerm)',
     by: 'termAt(log, prevIndex) === undefined)',
-    check: 'a leader that was cut off returns',
-    found: /commits entry 2 of term 1, but that of term 2 was committed/,
+    check: 'an isolated leader that rejoins',
+    found: /commits entry 2 of term 1, but an entry of term 2 is already committed/,
   },
-  'an entry of an older term is committed by counting': {
+  'an entry of an older term is committed by counting replicas': {
     file: 'machines/consensus/primary.ts',
     replace: ' || termAt(replica.log, index) !== replica.term)',
     by: ')',
-    check: 'a leader dies before it commits',
-    found: /commits entry 2 of term 1 by counting/,
+    check: 'a leader that fails before it commits',
+    found: /commits entry 2 of term 1 by counting replicas/,
   },
-  'a leader counts itself before its disk has the entry': {
+  'a leader counts itself before it has persisted the entry': {
     file: 'machines/consensus/primary.ts',
     replace: '? replica.durable : 0;',
     by: '? replica.matched : 0;',
-    check: 'a leader and its backups',
+    check: 'a leader and its followers',
     found: /not on a majority of disks/,
   },
-  'voters change before an entry of the term is committed': {
+  'a leader changes the voters before it has committed an entry of its term': {
     file: 'machines/consensus/primary.ts',
     replace: 'if (termAt(log, commit) !== term) return',
     by: 'if (termAt(log, commit) === undefined) return',
-    check: 'two leaders that each take a voter out',
-    found: /was committed there before|without committed entry/,
+    check: 'two leaders that each remove a voter',
+    found: /is already committed at that index|without committed entry/,
   },
-  'two changes of voters are under way at once': {
+  'two voter changes are uncommitted at the same time': {
     file: 'machines/consensus/primary.ts',
     replace: "pending.some((entry) => entry.command.kind === 'voters.change')",
     by: 'pending.length < 0',
-    check: 'a leader changes the voters twice',
-    found: /two changes of voters under way/,
+    check: 'two voter changes by one leader',
+    found: /two uncommitted voter changes/,
   },
-  'a lease counts from the answers and not from the sending': {
+  'a lease starts when the grants arrive instead of when the request is sent': {
     file: LEASE,
     replace: `win: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ untilMs: context.sentAt +`,
     by: `win: enqueueActions(({ context, event, enqueue }) => {
       enqueue.assign({ untilMs: event.at +`,
-    check: 'leases where clocks drift',
-    found: /a and b serve reads at one instant/,
+    check: 'leases with clock drift',
+    found: /a and b serve reads at the same time/,
   },
-  'a new leader does not wait for the former lease': {
+  'a new leader does not wait for the previous lease to expire': {
     file: LEASE,
     replace: 'event.at + formerLeaseMs(context.longest)',
     by: 'event.at',
-    check: 'leases where clocks drift',
-    found: /a and b serve reads at one instant/,
+    check: 'leases with clock drift',
+    found: /a and b serve reads at the same time/,
   },
-  'a new leader waits as if all clocks were equal': {
+  'a new leader ignores clock drift when it waits for the previous lease': {
     file: LEASE,
     replace: '(leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax)',
     by: 'leaseMs + 0 * clockDriftPpmMax',
-    check: 'leases where clocks drift',
-    found: /a and b serve reads at one instant/,
+    check: 'leases with clock drift',
+    found: /a and b serve reads at the same time/,
   },
-  'a voter grants a lease to a leader that it has voted out': {
+  'a voter grants a lease to the leader of an older term': {
     file: LEASE,
     replace: 'return event.term === context.term && isVoter(context);',
     by: 'return isVoter(context);',
-    check: 'leases where clocks drift',
-    found: /a and b serve reads at one instant/,
+    check: 'leases with clock drift',
+    found: /a and b serve reads at the same time/,
   },
-  'a voter is retired as soon as it is gone': {
+  'a voter is removed as soon as it fails': {
     file: ELECTORATE,
     replace: '?? context.ledAt) >= timing.settleMs',
     by: '?? context.ledAt) >= 0 * timing.settleMs',
-    check: 'voters that come and go',
-    found: /retired before it has been gone for long/,
+    check: 'voters that fail and recover',
+    found: /removed from the voters before it has been down for settleMs/,
   },
-  'any number of voters is enough': {
+  'the minimum number of voters is not enforced': {
     file: ELECTORATE,
     replace: 'living.length >= Math.max(target, VOTERS_KEPT)',
     by: 'living.length + VOTERS_KEPT >= target',
-    check: 'voters that come and go',
+    check: 'voters that fail and recover',
     found: /only 2 voters would be left/,
   },
-  'a proposer ignores what was accepted before': {
+  'a proposer ignores previously accepted proposals': {
     file: GENESIS,
     replace: 'if (best && !isVoid(best, promises)) return',
     by: 'if (best && isVoid(best, promises)) return',
-    check: 'a ballot and the next',
-    found: /two groups are founded/,
+    check: 'two consecutive ballots',
+    found: /two clusters were bootstrapped/,
   },
-  'a promise is sent before it is on disk': {
+  'a promise is sent before it is persisted': {
     file: GENESIS,
     replace: "promising: {\n          entry: 'writeBallot',",
     by: "promising: {\n          entry: ['writeBallot', 'sendPromise'],",
-    check: 'a ballot and the next',
-    found: /says genesis.promise of a ballot that its disk has not promised/,
+    check: 'two consecutive ballots',
+    found: /sends genesis.promise before persisting its promise for that ballot/,
   },
-  'an acceptance is sent before it is on disk': {
+  'an acceptance is sent before it is persisted': {
     file: GENESIS,
     replace: "accepting: {\n          entry: 'writeBallot',",
     by: "accepting: {\n          entry: ['writeBallot', 'sendAccept'],",
-    check: 'a ballot and the next',
-    found: /says genesis.accept of a ballot that its disk has not accepted/,
+    check: 'two consecutive ballots',
+    found: /sends genesis.accept before persisting its acceptance of that ballot/,
   },
-  'a ballot below the promised one is accepted': {
+  'a ballot lower than the promised ballot is accepted': {
     file: GENESIS,
     replace: 'compareBallots(event.ballot, context.promised) >= 0 &&',
     by: '',
-    check: 'a ballot and the next',
-    found: /forgets a promise that is on its disk|two groups are founded/,
+    check: 'two consecutive ballots',
+    found: /withdraws a persisted promise|two clusters were bootstrapped/,
   },
   'a promise is not restored after a restart': {
     file: GENESIS,
     replace: '...(ballot ?? { promised: null, accepted: null }),',
     by: 'promised: null, accepted: ballot?.accepted ?? null,',
     check: 'ballots with a crash',
-    found: /forgets a promise that is on its disk|two groups are founded/,
+    found: /withdraws a persisted promise|two clusters were bootstrapped/,
   },
-  'half of the nodes found a group': {
+  'half of the nodes can bootstrap a cluster': {
     file: 'machines/membership/genesis-ballot.ts',
     replace: 'Math.floor(nodes / 2) + 1',
     by: 'Math.ceil(nodes / 2)',
-    check: 'a ballot of two',
-    found: /two groups are founded/,
+    check: 'a ballot with two nodes',
+    found: /two clusters were bootstrapped/,
   },
-  'there is no clearance between rights of way': {
+  'the gap between rights of way omits the clock error bounds': {
     file: RIGHTS,
     replace: 'const boundsMs = newest.clockBoundMs + own.clockBoundMs;',
     by: 'const boundsMs = 0 * (newest.clockBoundMs + own.clockBoundMs);',
-    check: 'rights where clocks drift',
+    check: 'rights of way with clock drift',
     found: TWO_GREENS,
   },
-  'a right is cut short for others before its holder has released it': {
+  'a right of way is reassigned before its holder has released it': {
     file: RIGHTS,
     replace: 'if (own === newest) return interval.untilMs + boundsMs;',
     by: 'if (own === newest) return interval.fromMs + boundsMs;',
-    check: 'rights where clocks drift',
+    check: 'rights of way with clock drift',
     found: TWO_GREENS,
   },
-  'a protected turn is taken to yield already': {
+  'a protected turn is treated as permissive': {
     file: RIGHTS,
     replace: 'table.allows(a.group, a.permissive, b.group, b.permissive)',
     by: 'table.allows(a.group, true, b.group, true)',
-    check: 'a turn that loses its protection',
+    check: 'a protected turn that becomes permissive',
     found: TWO_GREENS,
   },
-  'a cabinet flashes by order before the greens of others are over': {
+  'a cabinet flashes under an override before the greens of other cabinets have ended': {
     file: 'machines/replicated-state/rest.ts',
     replace: '.map((one) => clearOf(state, one))',
     by: '.map((one) => one.fromMs + 0 * clearOf(state, one))',
-    check: 'yellow flash by order, and back',
+    check: 'an override to flashing amber and back',
     found: FLASH_AND_GREEN,
   },
-  'a cabinet flashes by order for longer than was granted': {
+  'a cabinet flashes under an override for longer than was granted': {
     file: 'machines/shared-intersection/ordered-lamps.ts',
     replace: 'rest.untilMs - tail);',
     by: 'rest.untilMs + 9_000 + 0 * tail);',
-    check: 'signals after yellow flash',
+    check: 'normal operation after flashing amber',
     found: FLASH_AND_GREEN,
   },
-  'a node trusts its own disk after a start': {
+  'a restarted node relies on its stored state without registering again': {
     file: 'machines/shared-intersection/holder.ts',
     replace: 'enteredIncarnation(state, id) === incarnation,',
     by: 'enteredIncarnation(state, id) <= incarnation,',
-    check: 'rights that are given up before a crash',
+    check: 'rights of way released before a crash',
     found: TWO_GREENS,
   },
 };
 
 const STATES_MAX = 3_000_000;
-/** A search takes seconds alone, but processors are shared. */
+/** A search takes seconds on an idle machine; this timeout allows for shared CPUs. */
 const SEARCH_MS = 300_000;
 
 const searchOf = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
@@ -319,7 +320,7 @@ afterAll(() => {
 
 describe('the unchanged machines', () => {
   test.each(Object.keys(checks) as CheckName[])(
-    'pass the search of %s',
+    'pass the search "%s"',
     async (check) => {
       const { verdict, wrong } = await searchOf(check, original);
       expect({ verdict, wrong }).toEqual({ verdict: 'exhausted', wrong: undefined });
@@ -328,9 +329,9 @@ describe('the unchanged machines', () => {
   );
 });
 
-describe('a machine in which', () => {
+describe('the model checker', () => {
   test.each(Object.entries(cases))(
-    '%s is detected',
+    'detects the fault "%s"',
     async (_, { check, found, ...sabotage }) => {
       const copy = copyOf(sabotage);
       copies.push(copy);

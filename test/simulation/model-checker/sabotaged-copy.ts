@@ -1,9 +1,9 @@
 /**
- * Puts a deliberate fault into the real machines: copies the project's source, changes one place in
- * it, and imports the copy together with its models, model checker and simulated city. The machines
- * therefore need no test hooks, and everything but that one place is the real code.
+ * Injects a deliberate fault into the real machines: copies the project's source, replaces one code
+ * fragment, and imports the copy together with its models, model checker and simulation. The
+ * machines therefore need no test hooks, and everything except that fragment is the real code.
  *
- * Folders that no fault changes are linked instead of copied.
+ * Directories that no fault modifies are symlinked instead of copied.
  */
 import {
   cpSync,
@@ -17,22 +17,28 @@ import {
 import { join } from 'node:path';
 import { ROOT } from '../../source-text.ts';
 
-/** One place in the source and its replacement. */
+/** A code fragment in a source file, and its replacement. */
 export interface Sabotage {
   readonly file: string;
-  /** Must occur exactly once, so that a change of the source cannot silently disable the fault. */
+  /**
+   * The fragment must occur exactly once, so that a source change cannot silently disable the
+   * fault.
+   */
   readonly replace: string;
   readonly by: string;
 }
 
 const COPIED = ['machines', 'actors', 'simulation', 'cabinet'];
 const LINKED = ['protocol', 'transport'];
-/** Inside the project, because packages are resolved from there. Git ignores it. */
+/**
+ * The copies must be inside the project so that package imports resolve. Git ignores this
+ * directory.
+ */
 const WORKSHOP = join(ROOT, '.greenwave', 'sabotage');
 
 /** A copy of the source. */
 export interface Copy {
-  /** Imports a file of the copy by its path from the root. */
+  /** Imports a file of the copy by its path relative to the project root. */
   readonly load: (path: string) => Promise<unknown>;
   readonly remove: () => void;
 }
@@ -40,7 +46,7 @@ export interface Copy {
 /** The unchanged source. */
 export const original: Pick<Copy, 'load'> = { load: (path) => import(join(ROOT, path)) };
 
-/** Copies the source with one place changed. */
+/** Copies the source and applies the replacement to the copy. */
 export const copyOf = (sabotage: Sabotage): Copy => {
   mkdirSync(WORKSHOP, { recursive: true });
   const folder = mkdtempSync(join(WORKSHOP, 'copy-'));
@@ -57,7 +63,7 @@ const change = (folder: string, { file, replace, by }: Sabotage): void => {
   const path = join(folder, file);
   const parts = readFileSync(path, 'utf8').split(replace);
   if (parts.length !== 2) {
-    throw new Error(`${file} has ${parts.length - 1} places like this one: ${replace}`);
+    throw new Error(`expected one occurrence in ${file}, found ${parts.length - 1}: ${replace}`);
   }
   writeFileSync(path, parts.join(by));
 };

@@ -1,8 +1,8 @@
 /**
- * Checks voter changes exhaustively. The first of two leaders removes a voter or adds a learner,
- * and the second removes a voter. The search starts where the known error of single-server changes
- * starts (Ongaro, raft-dev of July 2015). It runs the same machines as a real node.
- *
+ * Model-checks voter changes. The first of two leaders removes a voter or promotes a learner, and
+ * the second removes a voter. The search starts in the state that leads to the known bug in
+ * single-server membership changes (Ongaro, raft-dev, July 2015). The model runs the same machines
+ * as a real node.
  * @module-tag long
  * @module-tag repeated
  */
@@ -10,13 +10,13 @@ import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
 
 test(
-  'no entry that a majority of the new voters committed is lost to a leader of the old ones',
+  'a leader elected by the old voters never overwrites an entry committed by the new voters',
   () => expectExhausted(modelOf('voters')),
   SEARCH_MS,
 );
 
 test(
-  'no committed entry is lost to a leader whose voters include a former learner',
+  'a leader whose voters include a former learner never overwrites a committed entry',
   () => expectExhausted(modelOf('voters-added')),
   SEARCH_MS,
 );

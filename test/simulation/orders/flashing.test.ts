@@ -1,7 +1,6 @@
 /**
- * Flashing and dark lamps by order, in whole cities: while leaders die, nodes are cut off, the power
- * fails and fire engines call.
- *
+ * Tests operator overrides (flashing amber, dark, hold a stage) in simulated districts during
+ * leader failures, partitions, power cuts and preemption.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -15,7 +14,7 @@ import { LIT_MS } from '../scenarios/shared-cities.ts';
 
 type District = Parameters<typeof createCity>[0]['district'];
 
-/** A city that remembers what each intersection shows. */
+/** Starts a simulation that records the current lamps of each intersection. */
 const watched = (district: District, seed: number) => {
   const lamps = new Map<string, Readonly<Record<string, Lamp>>>();
   const city = createCity({
@@ -24,7 +23,7 @@ const watched = (district: District, seed: number) => {
     shown: ({ intersection, lamps: all }) => lamps.set(intersection, all),
   });
   city.start();
-  /** The different lamps that an intersection shows now, sorted. */
+  /** Returns the distinct lamp states that an intersection currently shows, sorted. */
   const shows = (id: string): string =>
     [...new Set(Object.values(lamps.get(id) ?? {}))].sort().join(' ');
   return { city, shows };
@@ -40,11 +39,11 @@ const flash = (intersection: string, rest: { untilMs?: number } = {}): Command =
   ...rest,
 });
 
-/** Signals for pedestrians are dark meanwhile. */
+/** Pedestrian signals are dark while the vehicle signals flash amber. */
 const FLASHING = /^(dark )?flashingAmber$/;
 const SIGNALS = /^(amber red|green red|red)$/;
 
-test('lasts while its leader dies, it is preempted, and it is cut off, and ends as ordered', async () => {
+test('a flash override survives a leader failure, a preemption and a partition, and expires on time', async () => {
   const { city, shows } = watched(town(5), 81);
   await city.run(60_000);
   const place = city.district.intersections[0];
@@ -67,7 +66,7 @@ test('lasts while its leader dies, it is preempted, and it is cut off, and ends 
   expect(city.violations).toEqual([]);
 }, 60_000);
 
-test('outlasts a power cut, without a majority too', async () => {
+test('a dark override survives a power cut, even without a majority', async () => {
   const { city, shows } = watched(town(3), 82);
   await city.run(60_000);
   const [place, ...others] = city.district.intersections;
@@ -90,7 +89,7 @@ test('outlasts a power cut, without a majority too', async () => {
 }, 60_000);
 
 test.each([[2], [3], [4]] as [Sharers][])(
-  'begins at a shared intersection of %i nodes when all are ready, and stops when one is missing',
+  'a shared intersection of %i nodes flashes amber only while all its nodes are running',
   async (sharers) => {
     const { city, shows } = watched(sharedTown([sharers, 2]), 83);
     await city.run(LIT_MS);
@@ -122,7 +121,7 @@ test.each([[2], [3], [4]] as [Sharers][])(
   60_000,
 );
 
-test('a stage by order stands at a shared intersection until people order another', async () => {
+test('a stage override holds its stage at a shared intersection until an operator changes it', async () => {
   const greens: string[] = [];
   const place = sharedTown([4]).intersections[0];
   const city = createCity({

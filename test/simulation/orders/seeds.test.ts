@@ -1,13 +1,13 @@
 /**
- * Seeds of cities in which people order yellow flash, dark lamps and stages, with all faults.
- *
+ * Runs seeded simulations with heavy faults in which operators issue overrides: flashing amber,
+ * dark lamps and held stages.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 test.each([true, false])(
-  'whatever people order, nothing is violated (shared intersections: %s)',
+  'random operator overrides violate no invariant (shared intersections: %s)',
   async (shared) => {
     const shown = new Set<string>();
     for (const seed of [1, 2, 3, 4]) {

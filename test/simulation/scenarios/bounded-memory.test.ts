@@ -1,14 +1,14 @@
 /**
- * The memory of a node does not grow with its running time. This test measures the contexts of all
- * machines for some minutes. `npm run soak -- --only heap` measures the heap for days of virtual
- * time.
+ * Tests that a node's memory use does not grow with its uptime. This test measures the contexts of
+ * all machines over some minutes of virtual time. `npm run soak -- --only heap` measures the heap
+ * over days of virtual time.
  */
 import { expect, test } from 'vitest';
 import { contextSizes, startSoakCity } from '../../../simulation/scenarios/soak-workload.ts';
 
 const MINUTE = 60_000;
 
-test('no machine holds more after twenty minutes of plans, calls and crashes than after eight', {
+test('no machine’s context grows between minutes 8 and 20 of plans, preemptions and crashes', {
   tags: 'long',
 }, async () => {
   const city = startSoakCity(51, 3, 1_000);

@@ -1,6 +1,6 @@
 /**
- * A city of five nodes for tests of Byzantine faults. An impersonator has taken over the fifth node
- * and has its key, its store and its name.
+ * A simulation of five nodes for tests of Byzantine faults. An impersonator has compromised the
+ * fifth node and has its key, its store and its id.
  */
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
@@ -16,10 +16,10 @@ import {
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 
-/** The node that was taken over. */
+/** The compromised node. */
 export const IMPERSONATED = 'n5';
 export const HONEST = ['n1', 'n2', 'n3', 'n4'] as const;
-/** By then the city has founded its group and has a plan. */
+/** Time by which the nodes have bootstrapped a cluster and adopted a plan. */
 const STARTED_MS = 15_000;
 
 type Fact = { readonly t: number; readonly node: string; readonly event: Emitted };
@@ -27,17 +27,17 @@ type Fact = { readonly t: number; readonly node: string; readonly event: Emitted
 export interface ByzantineCity {
   readonly city: City;
   readonly impersonator: Impersonator;
-  /** All facts since the impersonator started. */
+  /** All local events since the impersonator took over the node. */
   readonly facts: readonly Fact[];
-  /** Reasons of rejected messages, as far as they are logged. */
+  /** The logged reasons for rejected messages. */
   readonly rejections: readonly string[];
-  /** Violations that a key holder can cause. */
+  /** Invariant violations so far. An attacker with the node key can cause some of them. */
   readonly violated: Violation[];
 }
 
 /**
- * A city of five with regular proposals. The fifth node is down, and the impersonator sends in its
- * name.
+ * Starts five nodes with periodic plan proposals, then kills the fifth node so that the
+ * impersonator can send messages in its name.
  */
 export const startByzantineCity = async (seed: number, seal?: Seal): Promise<ByzantineCity> => {
   const facts: Fact[] = [];
@@ -57,10 +57,10 @@ export const startByzantineCity = async (seed: number, seal?: Seal): Promise<Byz
   return { city, impersonator, facts, rejections, violated: [] };
 };
 
-/** Invariants that hold whatever an impersonator sends. */
+/** Invariants that must hold regardless of what an impersonator sends. */
 const ALWAYS_HOLD = ['lamps are safe', 'nodes do not fail', 'nodes come to rest'];
 
-/** Lets time pass, even after violations of what the nodes agree on. */
+/** Advances virtual time, collecting invariant violations instead of stopping at them. */
 export const runOn = async ({ city, violated }: ByzantineCity, ms: number): Promise<void> => {
   const untilMs = city.now() + ms;
   do {
@@ -69,7 +69,7 @@ export const runOn = async ({ city, violated }: ByzantineCity, ms: number): Prom
   } while (violated.length > 0 && city.now() < untilMs - 1);
 };
 
-/** Calls `act` ten times a second, for this long. */
+/** Calls `act` ten times per second for `forMs`. */
 export const sendRepeatedly = async (
   run: ByzantineCity,
   forMs: number,
@@ -82,8 +82,8 @@ export const sendRepeatedly = async (
 };
 
 /**
- * Stops the impersonator and restarts the real node. Returns how long the city takes to converge,
- * or undefined if it does not.
+ * Stops the impersonator and restarts the real node. Returns the time that the cluster takes to
+ * converge, or undefined if it does not converge.
  */
 export const convergenceMsAfter = async (run: ByzantineCity): Promise<number | undefined> => {
   const { city, impersonator } = run;
@@ -97,11 +97,11 @@ export const convergenceMsAfter = async (run: ByzantineCity): Promise<number | u
   return undefined;
 };
 
-/** Violations that no message may ever cause. */
+/** Returns the violations of invariants that must hold even under attack. */
 export const safetyViolations = ({ violated }: ByzantineCity) =>
   violated.filter(({ invariant }) => ALWAYS_HOLD.includes(invariant));
 
-/** All facts of a type. */
+/** Returns all recorded local events of a type. */
 export const factsOfType = <K extends Emitted['type']>(
   { facts }: ByzantineCity,
   type: K,
@@ -111,7 +111,7 @@ export const factsOfType = <K extends Emitted['type']>(
 export const replicaOf = (city: City, id: string): Replica =>
   city.place(id).stateOf('replica')?.context as Replica;
 
-/** The term of a node, and the latest term of any node. */
+/** Returns the current term of a node. */
 export const termIn = (city: City, id: string): number => {
   const election = city.place(id).stateOf('election')?.context as { term: number } | undefined;
   return election?.term ?? 0;
@@ -119,10 +119,10 @@ export const termIn = (city: City, id: string): number => {
 export const latestTerm = (city: City): number =>
   Math.max(...city.running().map((id) => termIn(city, id)));
 
-/** The leader. These tests always have one. */
+/** Returns the current leader. These tests always have a leader. */
 export const leaderIn = (city: City): string => leaderOf(city) ?? 'n1';
 
-/** A node's last heartbeat, to be sent again with changed fields. */
+/** Returns a node's last heartbeat, so that a test can resend it with altered fields. */
 export const beatOf = (impersonator: Impersonator, id: string) => {
   const { type, term, store, index, commit, leader } = impersonator.lastFrom(id).beat;
   return { type, term, store, index, commit, ...(leader !== undefined && { leader }) };

@@ -1,7 +1,7 @@
 /**
- * Unsolicited answers about the time, sent in the leader's name, are ignored, because only the node
- * that asked knows when it asked. Time therefore never becomes wrong, and shared intersections,
- * which depend on it, keep showing greens.
+ * Tests that unsolicited time responses sent in the leader's name are ignored, because only the
+ * requesting node knows the timestamp of its request. The cluster time therefore stays correct, and
+ * shared intersections, which depend on it, keep showing greens.
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -11,10 +11,10 @@ import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 import { LIT_MS } from './shared-cities.ts';
 
-/** The error of the false time, in both directions. */
+/** Offset of the forged time, which is sent in both directions. */
 const OFF_MS = 3_600_000;
 
-test('unsolicited answers about the time are ignored, and shared lamps go on', async () => {
+test('unsolicited time responses are ignored, and shared intersections keep operating', async () => {
   const lines: JournalLine[] = [];
   const city = createCity({
     seed: 31,
@@ -29,8 +29,8 @@ test('unsolicited answers about the time are ignored, and shared lamps go on', a
   const leader = leaderOf(city) ?? '';
   const backups = city.ids.filter((id) => id !== leader);
   const tell = (to: string) => {
-    // Assumes that the receiver's clock is known to a tenth of a millisecond, which no attacker
-    // achieves.
+    // This assumes that the attacker knows the receiver's clock to within 0.1 ms, which is more
+    // than a real attacker can achieve.
     const nowMs = city.place(to).clock.now();
     const { term } = impersonator.lastFrom(leader).beat;
     const { incarnation: life } = impersonator.lastFrom(to);

@@ -1,8 +1,8 @@
 /**
- * Whoever holds a node's key can send in any name. These tests show with whole nodes what
- * docs/security.md states. While false messages are sent, the log may break and there may be no
- * leader. The lamps stay safe, and no node fails. Once the messages stop, the nodes converge again.
- *
+ * An attacker with the node key can impersonate any node. These tests verify the claims of
+ * docs/security.md with complete nodes. While forged messages are being sent, the log may be
+ * corrupted and there may be no leader, but the lamps stay safe and no node fails. Once the
+ * messages stop, the nodes converge again.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -25,7 +25,7 @@ import {
   termIn,
 } from './byzantine-city.ts';
 
-test('a node is back in the view soon after a false goodbye in its name', async () => {
+test('a node rejoins the membership view soon after a forged goodbye in its name', async () => {
   const run = await startByzantineCity(21);
   const { city, impersonator } = run;
   const { name: district } = city.district;
@@ -40,7 +40,7 @@ test('a node is back in the view soon after a false goodbye in its name', async 
   expect(safetyViolations(run)).toEqual([]);
 });
 
-test('a node that is falsely reported dead joins the view again', async () => {
+test('a node that is falsely reported dead rejoins the membership view', async () => {
   const run = await startByzantineCity(22);
   const { city, impersonator } = run;
   await sendRepeatedly(run, 2_000, (k) => {
@@ -50,7 +50,7 @@ test('a node that is falsely reported dead joins the view again', async () => {
       type: 'detector.obituary',
       peer,
       peerIncarnation,
-      reason: 'a lie',
+      reason: 'forged',
     });
   });
   await runOn(run, 15_000);
@@ -59,7 +59,7 @@ test('a node that is falsely reported dead joins the view again', async () => {
   expect(run.violated).toEqual([]);
 });
 
-test('a node that is told of false later incarnations restarts a few times only, and its number stays within what clocks allow', async () => {
+test('forged reports of newer incarnations cause only a few restarts, and the incarnation stays within the clock-based limit', async () => {
   const run = await startByzantineCity(23);
   const { city, impersonator } = run;
   const lives = HONEST.map((id) => city.place(id).observed.incarnation);
@@ -84,7 +84,7 @@ test('a node that is told of false later incarnations restarts a few times only,
   expect(run.violated).toEqual([]);
 });
 
-test('with keys: a node whose message counter was driven ahead is accepted again after the attack', async () => {
+test('with keys, a node is accepted again after an attack that forged a high message counter', async () => {
   const run = await startByzantineCity(24, keyring());
   const { city, impersonator } = run;
   for (const id of HONEST)
@@ -97,7 +97,10 @@ test('with keys: a node whose message counter was driven ahead is accepted again
   expect(run.violated).toEqual([]);
 });
 
-/** The first intersection as if its streets did not cross. */
+/**
+ * Returns a copy of an intersection that has no conflicts and lights all signal groups in one
+ * stage.
+ */
 const open = (intersection: Intersection): Intersection => ({
   ...intersection,
   conflicts: [],
@@ -105,15 +108,15 @@ const open = (intersection: Intersection): Intersection => ({
   programs: [{ id: '0', offsetS: 0, steps: [{ stage: 'all', greenS: 20 }] }],
 });
 
-test('a plan with conflicting greens lights none of them, whether it is requested or forced into the log', async () => {
+test('a plan with conflicting greens never lights them, whether it is proposed or forged into the log', async () => {
   const run = await startByzantineCity(25);
   const { city, impersonator } = run;
   const [first] = city.district.intersections;
-  if (!first) throw new Error('a town without an intersection');
+  if (!first) throw new Error('the district has no intersection');
   const splits = [{ stage: 'all', splitS: 30 }];
   const plan = { id: 'wrong', cycleS: 30, intersections: [{ id: first.id, offsetS: 0, splits }] };
   const [leader, term] = [leaderIn(city), latestTerm(city)];
-  // The leader rejects the request, because no stage has this name.
+  // The leader rejects the proposal, because the plan refers to an unknown stage.
   impersonator.send(
     IMPERSONATED,
     { type: 'replica.propose', ticket: 1, command: { kind: 'plan.adopt', plan } },
@@ -121,7 +124,8 @@ test('a plan with conflicting greens lights none of them, whether it is requeste
   );
   await runOn(run, 2_000);
   expect(factsOfType(run, 'replica.refused')).toMatchObject([{ peer: IMPERSONATED }]);
-  // In the leader's name, the other nodes accept it together with a description that allows it.
+  // The followers accept the plan when it is sent in the leader's name, together with an
+  // intersection description that permits it.
   const { announced } = impersonator.lastFrom('n1');
   const admit = { kind: 'district.admit' as const, node: 'n1', store: announced.store, links: [] };
   const { log } = replicaOf(city, 'n2');
@@ -146,7 +150,7 @@ test('a plan with conflicting greens lights none of them, whether it is requeste
   expect(safetyViolations(run)).toEqual([]);
 });
 
-test('false votes and acknowledgements can break the log, but no lamp becomes unsafe', async () => {
+test('forged votes and acknowledgements can corrupt the log, but the lamps stay safe', async () => {
   const run = await startByzantineCity(26);
   const { city, impersonator } = run;
   await sendRepeatedly(run, 10_000, (k) => {

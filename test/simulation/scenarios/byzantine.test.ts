@@ -1,8 +1,8 @@
 /**
- * A node with a valid key that sends false messages under its own name: about terms, log indices,
- * the leader and snapshots. docs/security.md states what bounds each of them, and whole nodes prove
- * it here. Conflicting greens are never lit, and once the messages stop, the cluster converges.
- *
+ * Tests a node with a valid key that sends false terms, log indices, leadership claims and
+ * snapshots under its own id. docs/security.md states the mitigation for each attack, and these
+ * tests verify it with complete nodes. Conflicting greens are never lit, and the cluster converges
+ * once the messages stop.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -29,8 +29,8 @@ import {
 const FAR = 2 ** 40;
 
 /**
- * The city is as if there had been no false message: one leader all the time, one term, and
- * progress.
+ * Asserts that the attack had no effect: the leader and the term are unchanged, and the cluster
+ * makes progress.
  */
 const expectUndisturbed = async (run: ByzantineCity, leader: string | undefined, term: number) => {
   expect(factsOfType(run, 'election.lost')).toEqual([]);
@@ -40,7 +40,7 @@ const expectUndisturbed = async (run: ByzantineCity, leader: string | undefined,
   expect(run.violated).toEqual([]);
 };
 
-test('claimed terms that jump by 2^40 are ignored, and the leader keeps its term', async () => {
+test('terms that jump by 2^40 are ignored, and the leader keeps its term', async () => {
   const run = await startByzantineCity(11);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
@@ -59,14 +59,14 @@ test('claimed terms that jump by 2^40 are ignored, and the leader keeps its term
     for (const to of HONEST)
       impersonator.send(IMPERSONATED, { type: 'election.vote', term: far, ...vote }, { to });
   });
-  // The rejection is logged once a second.
+  // Each node logs the rejection once per second.
   const rejections = run.rejections.filter((reason) => reason.includes('more than 65536 ahead'));
   expect(rejections.length).toBeGreaterThan(4);
   expect(rejections.length).toBeLessThanOrEqual(6 * HONEST.length);
   await expectUndisturbed(run, leader, term);
 });
 
-test('a node that raises terms as fast as the limit allows moves them by one step a second, even across a restart', async () => {
+test('an attacker can raise the term by at most one maximum step per second, even across a restart', async () => {
   const run = await startByzantineCity(12);
   const { city, impersonator } = run;
   const sinceMs = city.now();
@@ -85,14 +85,15 @@ test('a node that raises terms as fast as the limit allows moves them by one ste
   await sendRepeatedly(run, 5_000, climb);
   expect(latestTerm(city)).toBeGreaterThan(3 * TERM_STEP_MAX);
   expect(latestTerm(city)).toBeLessThan(bound());
-  // Its term is on its disk. One step a second brings it back to the others.
+  // The restarted node has persisted its term, and catches up with the others at one step per
+  // second.
   expect(termIn(city, 'n2')).toBeGreaterThanOrEqual(before);
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(latestTerm(city)).toBeLessThan(bound());
   expect(run.violated).toEqual([]);
 });
 
-test('log entries with terms beyond that of their sender are ignored', async () => {
+test('log entries with a later term than their message are ignored', async () => {
   const run = await startByzantineCity(13);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
@@ -116,7 +117,7 @@ test('log entries with terms beyond that of their sender are ignored', async () 
   await expectUndisturbed(run, leader, term);
 });
 
-test('log indices that no node has reached are ignored, whoever claims them', async () => {
+test('log indices that no node has reached are ignored, regardless of the sender', async () => {
   const run = await startByzantineCity(14);
   const { city, impersonator } = run;
   const [leader = 'n1', term] = [leaderOf(city), latestTerm(city)];
@@ -141,7 +142,7 @@ test('log indices that no node has reached are ignored, whoever claims them', as
   await expectUndisturbed(run, leader, term);
 });
 
-test('a second leader of the same term is not followed', async () => {
+test('nodes do not follow a second leader in the same term', async () => {
   const run = await startByzantineCity(15);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
@@ -174,7 +175,7 @@ test('a snapshot is accepted only from the leader, and only if it is not far ahe
   await expectUndisturbed(run, leader, term);
 });
 
-test('endless snapshots take no more memory than the longest valid one, and are given up', async () => {
+test('never-ending snapshots use no more memory than the largest valid snapshot, and are abandoned', async () => {
   const run = await startByzantineCity(17);
   const { city, impersonator } = run;
   const [leader = 'n1', term] = [leaderOf(city), latestTerm(city)];
@@ -203,7 +204,7 @@ test('endless snapshots take no more memory than the longest valid one, and are 
   expect(safetyViolations(run)).toEqual([]);
 });
 
-test('a node that claims the office all the time can prevent a leader only while it does so', async () => {
+test('continuous vote requests can prevent a stable leader only while the attack lasts', async () => {
   const run = await startByzantineCity(18);
   const { city, impersonator } = run;
   const [term, sinceMs] = [latestTerm(city), city.now()];

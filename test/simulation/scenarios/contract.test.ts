@@ -1,7 +1,6 @@
 /**
- * Changes of the contract in a running city. Nodes never reject each other because of a change,
- * even when some crash or are away.
- *
+ * Tests changes of the cluster configuration (`contract`) in a running simulation. A change never
+ * causes nodes to reject each other, even if some of them crash or are offline.
  * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
@@ -22,7 +21,10 @@ import {
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from './shared-cities.ts';
 
-/** Shorter heartbeats and a longer lease. The values that a timescale carries are lowered. */
+/**
+ * The target timing: shorter heartbeat intervals, a longer lease, and lower values for the
+ * parameters that a timescale records.
+ */
 const to: Timing = {
   ...lan(),
   beatMs: 250,
@@ -35,7 +37,7 @@ const to: Timing = {
 const prepare = { kind: 'contract.prepare' as const, from: lan(), to };
 const SETTLED_MS = 10_500;
 
-/** A city with a workload that collects the facts of its nodes. */
+/** Starts a simulation, by default with a workload, and records the local events of its nodes. */
 const watched = (options: CityOptions, isBusy = true) => {
   const facts: { t: number; node: string; event: Emitted }[] = [];
   const city = createCity({
@@ -58,7 +60,7 @@ type Watched = ReturnType<typeof watched>;
 const stateAt = (city: City, id: string): State =>
   city.place(id).observed.replica()?.state ?? { voters: [], members: [] };
 
-/** Lets time pass in small steps until the condition holds. */
+/** Advances virtual time in small steps until the condition holds. */
 const runUntil = async (city: City, limitMs: number, is: () => boolean) => {
   const endMs = city.now() + limitMs;
   while (!is() && city.now() < endMs && city.violations.length === 0) {
@@ -84,15 +86,18 @@ const expectSettled = async (city: City) => {
   await runUntil(city, CONVERGENCE_MS_MAX, () => whyNotConverged(city, since) === undefined);
 };
 
-/** No node has rejected another, and only killed nodes have left the view. */
+/**
+ * Asserts that no node has rejected another, and that only killed nodes have left the membership
+ * view.
+ */
 const expectTogether = ({ said }: Watched, killed: readonly string[] = []) => {
   expect(said('membership.refused')).toEqual([]);
   const lost = said('membership.left').filter(({ event }) => !killed.includes(event.peer));
   expect(lost.filter(({ node }) => !killed.includes(node))).toEqual([]);
 };
 
-describe('the contract of a running district', () => {
-  test('changes in two steps: all nodes report that they are ready, then all switch, and none is lost', async () => {
+describe('the cluster configuration of a running district', () => {
+  test('changes in two phases without losing a node: all nodes report readiness, then all switch', async () => {
     const run = watched({ seed: 71, district: 5 });
     const { city, said } = run;
     await city.run(SETTLED_MS);
@@ -111,7 +116,7 @@ describe('the contract of a running district', () => {
     expect(said('election.elected').filter(({ t }) => t > SETTLED_MS)).toEqual([]);
   }, 60_000);
 
-  test('changes although the leader crashes between the two steps and another node is away', async () => {
+  test('changes even if the leader crashes between the two phases and another node is offline', async () => {
     const run = watched({ seed: 72, district: 5 });
     const { city, said } = run;
     await city.run(SETTLED_MS);
@@ -127,8 +132,8 @@ describe('the contract of a running district', () => {
       command.kind === 'contract.switch' ? [command.absent] : [],
     );
     expect(over[0]).toContain(away);
-    // The first node has its store, with the first step at most. The second has only its district
-    // file.
+    // The offline node keeps its store, which contains at most the first phase. The former leader
+    // has only its district file.
     city.restart(away);
     city.restart(leader, { wipe: true });
     await runUntil(city, 20_000, isInForceEverywhere(city));
@@ -136,7 +141,7 @@ describe('the contract of a running district', () => {
     expectTogether(run, [away, leader]);
   }, 60_000);
 
-  test('survives a restart of all nodes at once, whatever their district files say', async () => {
+  test('survives a simultaneous restart of all nodes, regardless of their district files', async () => {
     const run = watched({ seed: 73, district: 4 });
     const { city, said } = run;
     await city.run(SETTLED_MS);
@@ -148,14 +153,14 @@ describe('the contract of a running district', () => {
     await expectSettled(city);
     expect(isInForceEverywhere(city)()).toBe(true);
     const found = said('contract.changed').filter(({ t }) => t >= sinceMs);
-    // Once for each node, at its start. No node returns to the old contract while it reads its log
-    // again.
+    // Each node emits the event once, at startup. No node reverts to the old configuration while it
+    // replays its log.
     expect(found.map(({ node }) => node).sort()).toEqual([...city.ids]);
     expect(found[0]?.event.changes).toContain('beatMs 320 → 250');
     expectTogether(run, city.ids);
   }, 60_000);
 
-  test('stays unchanged when a change is invalid, starts from another contract or is withdrawn', async () => {
+  test('stays unchanged if a change is invalid, is based on a different configuration or is withdrawn', async () => {
     const run = watched({ seed: 74, district: 4 });
     const { city, said } = run;
     await city.run(SETTLED_MS);
@@ -175,7 +180,7 @@ describe('the contract of a running district', () => {
 });
 
 test.each([0, 1])(
-  'groups that were founded apart merge, though only the group of side %i has changed its contract',
+  'separately bootstrapped clusters merge even if only the cluster on side %i has changed its configuration',
   async (changed) => {
     const { expect: _, ...district } = town(4);
     const run = watched({ seed: 75, district }, false);
@@ -200,7 +205,7 @@ test.each([0, 1])(
 );
 
 test.each([81, 82, 83])(
-  'a change reaches all nodes despite message loss and a cut-off leader: seed %i',
+  'a configuration change reaches all nodes despite message loss and an isolated leader: seed %i',
   async (seed) => {
     const network = { lossRatio: 0.1, latencyMsMax: 40, duplicationRatio: 0.05 };
     const run = watched({ seed, district: 7, network });
@@ -223,7 +228,7 @@ test.each([81, 82, 83])(
   120_000,
 );
 
-test('at shared intersections a change costs no green, and the next timescale carries the new values', {
+test('a configuration change interrupts no green at shared intersections, and the next timescale has the new values', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
@@ -239,7 +244,8 @@ test('at shared intersections a change costs no green, and the next timescale ca
   const leader = leaderOf(city) as string;
   city.kill(leader);
   await city.run(city.now() + 40_000);
-  // Its district file still has the longer horizon, so it waits for that long.
+  // The wiped node's district file still has the longer horizon, which determines how long the node
+  // waits.
   city.restart(leader, { wipe: true });
   const startedMs = city.now();
   expect(newest()).toMatchObject({ horizonMs: 40_000, clockBoundMs: 190 });

@@ -1,4 +1,4 @@
-/** Difficult elections: split votes, and nodes that can only send or only receive. */
+/** Tests difficult elections: split votes, and nodes that can only send or only receive. */
 import { expect, test } from 'vitest';
 import type { Context as Election } from '../../../machines/consensus/election.ts';
 import { lan } from '../../../protocol/district/timing.ts';
@@ -18,7 +18,10 @@ const { electionTimeoutMs, placeSpacingMs } = lan();
 const electionOf = (city: City, id: string) =>
   city.place(id).stateOf('election')?.context as Election;
 
-/** Five nodes that have converged. `journal` may act at once on what it receives. */
+/**
+ * Starts five nodes and runs them until they have converged. `journal` is called synchronously, so
+ * it can inject faults in reaction to a line.
+ */
 const settled = async (seed: number, journal: (line: JournalLine) => void) => {
   const city = createCity({ seed, district: 5, journal });
   city.start();
@@ -26,7 +29,7 @@ const settled = async (seed: number, journal: (line: JournalLine) => void) => {
   await city.run(SETTLED_MS);
   expect(whyNotConverged(city)).toBeUndefined();
   const leader = leaderOf(city) as string;
-  // The order in which they stand for election once the leader is lost.
+  // The followers, in the order in which they start an election after losing the leader.
   const [first, second, ...rest] = city.ids.filter((id) => id !== leader);
   return { city, leader, first: first as string, second: second as string, rest };
 };
@@ -37,7 +40,7 @@ const isState = (line: JournalLine, node: string, value: unknown) =>
   line.machine === 'election' &&
   JSON.stringify(line.value) === JSON.stringify(value);
 
-test('two candidates split the votes of a term, and their order decides a later attempt', async () => {
+test('after two candidates split the vote, staggered timeouts elect a leader in a later term', async () => {
   const golden = new GoldenJournal(SETTLED_MS, { hasPolls: true });
   const votes: string[] = [];
   let act = (_: JournalLine) => {};
@@ -47,8 +50,8 @@ test('two candidates split the votes of a term, and their order decides a later 
   });
   const [third, fourth] = rest as [string, string];
   act = (line) => {
-    // The first candidate claims votes only when the second does too. Each reaches one of the other
-    // nodes.
+    // The first candidate is stalled until the second also requests votes. Each candidate can reach
+    // only one of the other nodes.
     if (isState(line, first, { candidate: 'writing' }) && votes.length === 0) {
       votes.push(first);
       city.stall(first, placeSpacingMs + 20);
@@ -95,7 +98,8 @@ test('a first candidate that can send but not receive does not delay the electio
   const next = leaderOf(city);
   expect(next).toBeDefined();
   expect([leader, first]).not.toContain(next);
-  // Its polls go on without effect, and terms do not rise.
+  // The first candidate's repeated pre-vote requests have no effect, and the term does not
+  // increase.
   await city.run(SETTLED_MS + 15_000);
   expect(leaderOf(city)).toBe(next);
   for (const id of city.running()) {
@@ -110,7 +114,7 @@ test('a first candidate that can send but not receive does not delay the electio
   expect(city.violations).toEqual([]);
 });
 
-test('a first candidate that can receive but not send does not delay the election either', async () => {
+test('a first candidate that can receive but not send does not delay the election', async () => {
   const { city, leader, first } = await settled(43, () => {});
   for (const id of city.ids) if (id !== first) city.cut(first, id);
   city.kill(leader);
@@ -119,7 +123,7 @@ test('a first candidate that can receive but not send does not delay the electio
   expect(city.violations).toEqual([]);
 });
 
-test('a leader that is stopped under load hands over within one vote, and loses no entry', async () => {
+test('a leader that is stopped under load transfers leadership in one vote and loses no entry', async () => {
   const { city, leader } = await settled(44, () => {});
   proposePlans(city, 30);
   await city.run(SETTLED_MS + 1_000);

@@ -1,6 +1,6 @@
 /**
- * Golden journals: the facts of a scenario as readable text, compared with the files in
- * `test/golden/`. `UPDATE_GOLDEN=1` rewrites these files. Read the difference before you commit it.
+ * Golden journals: the key events of a scenario as readable text, compared with the files in
+ * `test/golden/`. `UPDATE_GOLDEN=1` rewrites these files. Review the diff before you commit it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -13,14 +13,14 @@ const namesOf = (voters: readonly { readonly node: string }[]) =>
   voters.map(({ node }) => node).join(' ');
 const folder = fileURLToPath(new URL('../../golden/', import.meta.url));
 
-/** Collects the important facts from `fromMs` on. */
+/** Records the key events of a scenario, starting at `fromMs`. */
 export class GoldenJournal {
   readonly #lines: string[] = [];
   readonly #leaders = new Set<string>();
   readonly #fromMs: number;
   readonly #hasPolls: boolean;
 
-  /** `hasPolls`: also records who polls and who stands for election. */
+  /** With `hasPolls`, the journal also records pre-votes, candidacies and votes. */
   constructor(fromMs = 0, { hasPolls = false } = {}) {
     this.#fromMs = fromMs;
     this.#hasPolls = hasPolls;
@@ -47,7 +47,7 @@ export class GoldenJournal {
     if (what !== undefined) this.#add(line.t, line.node, what);
   };
 
-  /** Compares with the golden journal of this name. */
+  /** Asserts that the recorded text equals the named golden file. */
   expectGolden(name: string, title: string): void {
     const text = [`# ${title}`, '#  seconds  who    what', ...this.#lines, ''].join('\n');
     const file = `${folder}${name}.txt`;
@@ -97,7 +97,9 @@ export class GoldenJournal {
     }
   }
 
-  /** Only the leader's commits are recorded, and not those of the workload. */
+  /**
+   * Formats a committed command. Only the leader's commits are recorded, excluding workload plans.
+   */
   #textOfCommand(
     node: string,
     command: Extract<Fact, { type: 'replica.committed' }>['command'],

@@ -1,6 +1,6 @@
 /**
- * Simulations of half an hour each, with shared intersections and heavy faults, and one seed each.
- * They are spread over several test files, because files run in parallel.
+ * Half-hour simulations with shared intersections and heavy faults, each with its own seed. They
+ * are spread over several test files, because files run in parallel.
  */
 import { expect } from 'vitest';
 import {
@@ -13,7 +13,7 @@ import {
 const MINUTES = 30;
 const FAULTS = 'heavy' as const;
 
-/** The time limit for one seed on busy cores. */
+/** Timeout for one seed, with a margin for busy CPU cores. */
 export const HALF_HOUR_MS_MAX = 600_000;
 
 export type HalfHour = Pick<SimulateOptions, 'nodes' | 'shared' | 'apart'>;
@@ -26,11 +26,11 @@ const commandOf = ({ seed, nodes, shared, apart }: SimulateOptions): string =>
   ].join(' ');
 
 export class HalfHours {
-  /** Each run with the command that repeats it. */
+  /** The options of each run, with the command that reproduces it. */
   readonly rows: readonly (readonly [string, SimulateOptions])[];
   readonly #outcomes: Outcome[] = [];
 
-  /** Each half hour gets the next seed. */
+  /** Assigns consecutive seeds to the runs, starting at `firstSeed`. */
   constructor(firstSeed: number, halves: readonly HalfHour[]) {
     this.rows = halves.map((half, k) => {
       const run = { seed: firstSeed + k, durationMs: MINUTES * 60_000, faults: FAULTS, ...half };
@@ -45,8 +45,8 @@ export class HalfHours {
   };
 
   /**
-   * Checks that every kind of fault happened more often than once an hour, and that greens were
-   * lit.
+   * Asserts that the runs cover at least `hours` intersection-hours, that every kind of fault
+   * occurred more than once per hour, and that greens were lit.
    */
   expectAtLeast(hours: number): void {
     const sum = (of: (outcome: Outcome) => number) =>

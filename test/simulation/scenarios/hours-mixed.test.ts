@@ -13,7 +13,7 @@ const hours = new HalfHours(101, [
   ...some(8, { nodes: 4, shared: 4 }),
 ]);
 
-test.each(hours.rows)('%s violates nothing', hours.run, HALF_HOUR_MS_MAX);
+test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
 
 test('the runs add up to twenty hours at intersections of two to four nodes, with every kind of fault', () => {
   hours.expectAtLeast(20);

@@ -1,6 +1,6 @@
 /**
- * Thirty of the fifty intersection-hours of `npm run test:seeds`. Each district has two intersections
- * of two nodes, which gives the most hours for the CPU time.
+ * Thirty of the fifty intersection-hours of `npm run test:seeds`. Each district has two
+ * intersections of two nodes each, which yields the most intersection-hours per unit of CPU time.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';
@@ -10,7 +10,7 @@ const hours = new HalfHours(
   Array.from({ length: 30 }, () => ({ nodes: 4, shared: 2 })),
 );
 
-test.each(hours.rows)('%s violates nothing', hours.run, HALF_HOUR_MS_MAX);
+test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
 
 test('the runs add up to thirty hours at intersections of two nodes, with every kind of fault', () => {
   hours.expectAtLeast(30);

@@ -1,9 +1,9 @@
 /**
- * An attacker that holds the nodes' key. It receives every multicast message of a city and sends in
- * the name of any node.
+ * An attacker that holds the node key. It receives every multicast message in a simulation and can
+ * send messages in the name of any node.
  *
- * Its message counters continue from those of the node. The node's own messages are still accepted,
- * so no test succeeds only because a node was silenced.
+ * Its message counters continue from those of the impersonated node. That node's own messages are
+ * still accepted, so no test passes merely because a node was silenced.
  */
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import {
@@ -18,8 +18,8 @@ import type { City } from '../../../simulation/district/city.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**
- * How far its first counter is ahead of the node's counter. The node does not reach it for a while,
- * and also stays within the receivers' replay window.
+ * Distance by which the first forged counter is ahead of the real node's counter. The real node
+ * takes a while to reach that value, and its messages stay within the receivers' replay window.
  */
 const AHEAD = 600;
 
@@ -35,10 +35,10 @@ export class Impersonator {
   readonly #port: Port;
   readonly #seal: Seal | undefined;
   readonly #known: Map<string, LastSeen>;
-  /** The last counter that it used for each name. */
+  /** The last forged counter for each node id. */
   readonly #counters = new Map<string, number>();
 
-  /** Starts to listen. */
+  /** Creates an impersonator that listens on the simulated network. */
   static async in(city: City, seal?: Seal): Promise<Impersonator> {
     const known = new Map<string, LastSeen>();
     const port: Port = await city.network.transport('liar').open({
@@ -61,15 +61,16 @@ export class Impersonator {
     return this.#port.address;
   }
 
-  /** The last messages that a node sent to all. */
+  /** Returns the last announcement and heartbeat that a node has multicast. */
   lastFrom(id: string) {
     const known = this.#known.get(id);
-    if (!known?.announced || !known.beat) throw new Error(`nothing was heard of ${id} yet`);
+    if (!known?.announced || !known.beat)
+      throw new Error(`no announcement or heartbeat has been received from ${id} yet`);
     const { announced, beat, group, incarnation } = known;
     return { announced, beat, group, incarnation };
   }
 
-  /** Sends a message in the name of a node, to all nodes or to one. */
+  /** Sends a message in the name of a node, to all nodes or to a single node. */
   send(as: string, message: Message, { to = ALL, ...header }: SendOptions = {}): void {
     const { group, incarnation, counter } = this.#known.get(as) ?? this.#unknownSender(as);
     const count = Math.max(counter + AHEAD, (this.#counters.get(as) ?? 0) + 1);
@@ -85,7 +86,7 @@ export class Impersonator {
     return this.#port.close();
   }
 
-  /** An unknown sender belongs to the common group and is in its first incarnation. */
+  /** Registers an unknown sender as a member of the existing cluster in its first incarnation. */
   #unknownSender(as: string): LastSeen {
     const [some] = this.#known.values();
     const group = some?.group ?? '';

@@ -1,7 +1,6 @@
 /**
- * A city whose nodes have keys starts, elects leaders and commits like one without keys. Replayed
- * messages change nothing.
- *
+ * Tests that nodes with keys start, elect leaders and commit entries like nodes without keys, and
+ * that replayed messages have no effect.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -23,7 +22,7 @@ const cityWithKeys = (seed: number, count = 5) => {
 const elections = (lines: readonly JournalLine[]) =>
   factsOf(lines).flatMap(({ event }) => (event.type === 'election.elected' ? [event] : []));
 
-test('with keys a city has a group, a leader and a plan as soon as one without', async () => {
+test('nodes with keys get a cluster, a leader and a plan about as fast as nodes without keys', async () => {
   const after = async (seal: ReturnType<typeof keyring> | undefined) => {
     const lines: JournalLine[] = [];
     const city = createCity({ seed: 3, district: 5, seal, journal: (line) => lines.push(line) });
@@ -44,7 +43,7 @@ test('with keys a city has a group, a leader and a plan as soon as one without',
   expect(await after(keyring())).toBeLessThan(plainMs + 2_000);
 });
 
-test('a killed leader is replaced, and joins the view again with a new incarnation', async () => {
+test('a killed leader is replaced, and rejoins the membership view with a new incarnation', async () => {
   const { city, lines } = cityWithKeys(5);
   await city.run(20_000);
   const leader = elections(lines)[0]?.leader ?? '';
@@ -61,7 +60,7 @@ test('a killed leader is replaced, and joins the view again with a new incarnati
   expect(city.violations).toEqual([]);
 });
 
-test('recorded messages that are replayed to restarted nodes change nothing', async () => {
+test('replaying recorded messages to restarted nodes has no effect', async () => {
   const { city, lines } = cityWithKeys(7);
   const recorded: Uint8Array[] = [];
   const stranger = await city.network.transport('stranger').open({

@@ -1,8 +1,7 @@
 /**
- * A city that is too large for heartbeats between all nodes. Every node learns of crashes, a
- * partition and its end, although only a few nodes monitor each one. The traffic of a node does not
- * depend on the size of the city.
- *
+ * Tests a district that is too large for all-to-all heartbeats. Every node learns of crashes, a
+ * partition and its end, although each node is monitored by only a few others. A node's network
+ * traffic does not depend on the size of the district.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -23,15 +22,15 @@ const viewsOf = (city: ReturnType<typeof createCity>, ids: readonly string[]) =>
   return [...new Set(views)];
 };
 
-test('forty nodes agree on one view within seconds of crashes, a partition and its end', async () => {
+test('forty nodes agree on the membership within seconds of crashes, a partition and its end', async () => {
   const city = createCity({ seed: 3, district: COUNT });
   city.start();
   proposePlans(city, 3_000);
   await city.run(10_000);
   expect(whyNotConverged(city)).toBeUndefined();
 
-  // Two nodes die with their hosts and are detected by silence. One is killed and detected by its
-  // closed connection.
+  // Two nodes fail with their hosts and are detected by timeout. A third is killed and is detected
+  // because its connection closes.
   const dead = ['n05', 'n17', 'n30'];
   city.kill('n05', { silent: true });
   city.kill('n17', { silent: true });
@@ -54,7 +53,9 @@ test('forty nodes agree on one view within seconds of crashes, a partition and i
   expect(city.violations).toEqual([]);
 }, 120_000);
 
-/** The greatest traffic of any node that is not a voter, in an idle city. In bytes a second. */
+/**
+ * Returns the highest network traffic of any non-voter in an idle district, in bytes per second.
+ */
 const traffic = async (count: number) => {
   const [fromMs, untilMs] = [12_000, 22_000];
   const said = new Map<string, number>();
@@ -78,7 +79,7 @@ const traffic = async (count: number) => {
   return { said: most(said), heard: most(heard) };
 };
 
-test('an ordinary node at rest sends and receives no more among forty nodes than among twenty', async () => {
+test('the traffic of an idle non-voter does not grow from twenty to forty nodes', async () => {
   const [few, many] = [await traffic(20), await traffic(COUNT)];
   expect(many.said).toBeLessThan(Math.max(500, few.said * 1.1));
   expect(many.heard).toBeLessThan(2_000);

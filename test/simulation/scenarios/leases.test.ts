@@ -1,6 +1,6 @@
 /**
- * Reads under a lease in a running city, from a leader that is cut off, from its successor and from
- * a leader that stops.
+ * Tests lease-based reads in a running simulation: from an isolated leader, from its successor, and
+ * from a leader that is stopping.
  */
 import { expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/consensus/lease.ts';
@@ -23,11 +23,11 @@ interface Scene {
   readonly city: City;
   readonly leader: string;
   readonly reads: readonly Read[];
-  /** When each node was elected, according to its own facts. */
+  /** The time at which each node reported its own election as leader. */
   readonly electedMs: ReadonlyMap<string, number>;
 }
 
-/** Five nodes with a leader. All are asked to read every 20 ms. */
+/** Starts five nodes and waits for a leader. Every node receives a read request every 20 ms. */
 const scene = async (seed: number): Promise<Scene> => {
   const reads: Read[] = [];
   const electedMs = new Map<string, number>();
@@ -45,18 +45,18 @@ const scene = async (seed: number): Promise<Scene> => {
   requestReads(city, 20);
   await city.run(SETTLED_MS);
   const leader = leaderOf(city);
-  if (leader === undefined) throw new Error('nobody leads');
+  if (leader === undefined) throw new Error('no leader was elected');
   return { city, leader, reads, electedMs };
 };
 
-/** Answered reads never go back, and no invariant is violated. */
+/** Asserts that the read indices never decrease and that no invariant is violated. */
 const expectSafe = ({ city, reads }: Scene) => {
   const indices = reads.map(({ index }) => index);
   expect(indices).toEqual([...indices].sort((a, b) => a - b));
   expect(city.violations).toEqual([]);
 };
 
-test('a cut-off leader answers no read after its lease, and the next leader answers none before', async () => {
+test('an isolated leader serves no read after its lease expires, and its successor serves none before', async () => {
   const seen = await scene(31);
   const { city, leader, reads, electedMs } = seen;
   expect(reads.at(-1)).toMatchObject({ node: leader });
@@ -69,14 +69,15 @@ test('a cut-off leader answers no read after its lease, and the next leader answ
   const officeMs = electedMs.get(next) as number;
   expect(last.t).toBeGreaterThan(SETTLED_MS);
   expect(last.t).toBeLessThanOrEqual(SETTLED_MS + leaseMs);
-  // The next leader had committed entries by then, and still answered nothing.
+  // The new leader had already committed entries, but served no reads until the old lease had
+  // expired.
   expect(first.t).toBeGreaterThanOrEqual(Math.floor(officeMs + formerLeaseMs(lan())));
   expect(first.t).toBeGreaterThan(last.t);
   expect(first.index).toBeGreaterThan(last.index);
   expectSafe(seen);
 });
 
-test('a leader answers no read from the moment it is asked to stop', async () => {
+test('a leader serves no reads once it is asked to stop', async () => {
   const seen = await scene(32);
   const { city, leader, reads } = seen;
   city.stop(leader);
@@ -87,7 +88,7 @@ test('a leader answers no read from the moment it is asked to stop', async () =>
   expectSafe(seen);
 });
 
-test('reads under leases never go back, under heavy faults and with drifting clocks', async () => {
+test('lease-based reads are never stale under heavy faults and clock drift', async () => {
   const run = { seed: 33, nodes: 5, durationMs: 60_000, faults: 'heavy' as const };
   const { reads, violations } = await simulate(run);
   expect(violations).toEqual([]);

@@ -1,4 +1,4 @@
-/** Most voters of a district are lost for good, and an operator recovers it. */
+/** Tests how an operator recovers a district that has permanently lost a majority of its voters. */
 import { expect, test } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { recovered } from '../../../runtime/store/new-group.ts';
@@ -11,7 +11,7 @@ const groupOf = (city: City, id: string) =>
 
 const stateOf = (city: City, id: string) => city.place(id).observed.replica()?.state as State;
 
-/** Does to a simulated disk what `greenwave recover --yes` does to a folder. */
+/** Applies the equivalent of `greenwave recover --yes` to a simulated disk. */
 const recover = async (city: City, id: string): Promise<void> => {
   const { disk } = city.place(id);
   disk.settle({});
@@ -26,7 +26,7 @@ const recover = async (city: City, id: string): Promise<void> => {
   await city.run(city.now() + 100);
 };
 
-test('when most voters are lost for good, one of the others is recovered and the rest join it', async () => {
+test('after a majority of voters is lost, one survivor is recovered and the other nodes join it', async () => {
   const city = createCity({ seed: 31, district: 5 });
   city.start();
   proposePlans(city, 1_000);
@@ -54,7 +54,7 @@ test('when most voters are lost for good, one of the others is recovered and the
   expect(plan).toBeDefined();
   expect(city.place('n5').observed.replica()?.commit).toBeGreaterThan(since);
 
-  // A node that was considered lost returns, leaves its old group and joins the new one.
+  // A node that was considered lost restarts, leaves its old cluster and joins the new one.
   city.restart('n1');
   await city.run(60_000);
   expect(whyNotConverged(city)).toBeUndefined();

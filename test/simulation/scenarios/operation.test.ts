@@ -1,7 +1,7 @@
 /**
- * The operation of a simulated city with the real lamp drivers and the lamp safety judge. A node
- * that is cut off continues alone and returns to its plan, and preemption calls get their green.
- *
+ * Tests signal operation in a simulation with the real lamp drivers and the lamp safety checker. An
+ * isolated node keeps operating and later returns to its plan, and preemption calls get their
+ * green.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import { type City, createCity } from '../../../simulation/district/city.ts';
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 
-/** A city that records its lamps and the facts of its nodes. */
+/** Creates a simulation that records its lamp changes and the local events of its nodes. */
 const watched = (
   seed: number,
   count: number,
@@ -48,8 +48,8 @@ const isKeeper = (city: City, id: string) =>
   city.place(id).stateOf('timekeeper')?.value === 'keeping';
 
 /**
- * How far the greens of a node start from where its plan and the leader's time put them. In
- * milliseconds.
+ * Returns the deviation of each of a node's cycle starts from the time given by its plan and the
+ * leader's clock, in milliseconds.
  */
 const astrayMs = ({ city, facts }: Watched, node: string, fromMs: number): number[] => {
   const phases = city.place(node).stateOf('phases')?.context as { plan: Plan } | undefined;
@@ -70,14 +70,15 @@ const astrayMs = ({ city, facts }: Watched, node: string, fromMs: number): numbe
 };
 
 test.each([3, 11, 29])(
-  'a cut-off node continues alone and returns to coordination without violating a minimum: seed %i',
+  'an isolated node keeps operating and returns to coordination without violating a minimum time: seed %i',
   async (seed) => {
     const run = watched(seed, 4, { offsetMsMax: 100_000, driftPpmMax: 0 });
     const { city } = run;
     city.start();
     await city.run(3 * MINUTE);
     const [cut = ''] = city.ids.filter((id) => !isKeeper(city, id));
-    // With a clock this bad, it is out of step after minutes: 10,000 ppm are 3 s in five minutes.
+    // This drift takes the node out of coordination within minutes: 10,000 ppm is 3 s in five
+    // minutes.
     city.drift(cut, 10_000);
     const sides = [[cut]];
     city.partition(sides);
@@ -99,7 +100,7 @@ test.each([3, 11, 29])(
   120_000,
 );
 
-test('a cut-off node follows the inputs of its cabinet', async () => {
+test('an isolated node responds to its cabinet inputs', async () => {
   const run = watched(5, 3);
   const { city, shown } = run;
   city.start();
@@ -119,7 +120,10 @@ test('a cut-off node follows the inputs of its cabinet', async () => {
   expect(city.violations).toEqual([]);
 }, 60_000);
 
-/** Sends a preemption call. Returns how long it took to commit it and to light the green. */
+/**
+ * Sends a preemption call. Returns the delays until the call is committed and until the green is
+ * lit.
+ */
 const preempt = async ({ city, shown, facts }: Watched, call: { at: string; group: string }) => {
   const { at, group } = call;
   const id = `${at}/${group}`;
@@ -151,7 +155,7 @@ const startedCity = async (seed: number): Promise<{ run: Watched; city: City }> 
   return { run, city: run.city };
 };
 
-test('a preemption call at any moment gets its green within one minimum green and two changes', async () => {
+test('a preemption call at any time gets its green within one minimum green and two stage changes', async () => {
   const { run, city } = await startedCity(17);
   const draw = city.random('calls');
   const waits: number[] = [];
@@ -166,7 +170,7 @@ test('a preemption call at any moment gets its green within one minimum green an
     // If the group is already green, there is no wait to measure.
     if (lampBefore !== 'green') waits.push(greenMs);
   }
-  // A pedestrian green of 4 s, its clearance of 5 s, and the lateness of timers on both sides.
+  // The limit covers a 4 s pedestrian green, its 5 s clearance, and timer lateness on both sides.
   expect(Math.max(...waits)).toBeLessThan(10_500);
   expect(quantile(commits, 0.99)).toBeLessThan(100);
   expect(waits.length).toBeGreaterThan(10);

@@ -1,6 +1,6 @@
 /**
- * Plans with hours, in whole nodes. The time of day of the leader's host decides which plan is
- * adopted.
+ * Tests time-of-day plans with complete nodes. The wall clock of the leader's host determines which
+ * plan is adopted.
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
@@ -9,7 +9,7 @@ import { town } from '../../../simulation/district/town.ts';
 
 const MINUTE_MS = 60_000;
 
-test('a plan is followed during its hours and dropped after them, while the leader changes', async () => {
+test('a time-of-day plan is active only during its hours, even across a leader change', async () => {
   const place = town(3);
   const members = place.intersections.map((intersection) => ({
     node: intersection.node ?? '',
@@ -18,7 +18,7 @@ test('a plan is followed during its hours and dropped after them, while the lead
     links: [],
   }));
   const plan = buildPlan({ voters: [], members }, 'early');
-  // The time of day in a city starts at midnight.
+  // The simulated time of day starts at midnight.
   const hours = { from: '00:02', to: '00:05' };
   const longer = plan.intersections.map(({ splits, ...rest }) => ({
     ...rest,

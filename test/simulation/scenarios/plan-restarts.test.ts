@@ -1,7 +1,6 @@
 /**
- * Restarts of nodes, in whole nodes: the others keep their plan, and the restarted node follows the
- * plan of its store from its first green on.
- *
+ * Tests that restarts do not change the signal plan: the other nodes keep their plan, and the
+ * restarted node follows its stored plan from its first green.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -9,7 +8,7 @@ import { createCity } from '../../../simulation/district/city.ts';
 
 const MINUTE_MS = 60_000;
 
-/** A city of four nodes, and the plan of each green that was lit since `sinceMs`. */
+/** Runs four nodes for two minutes. `plansSince` returns the plan of each green since `sinceMs`. */
 const runCity = async () => {
   const greens: { node: string; atMs: number; plan: string | undefined }[] = [];
   const city = createCity({
@@ -30,7 +29,7 @@ const runCity = async () => {
 };
 
 test.each(['the leader', 'another node'])(
-  'while %s is restarted, no green has another plan',
+  'every green follows the same plan while %s restarts',
   async (who) => {
     const { city, plansSince } = await runCity();
     const leads = (id: string) => city.place(id).stateOf('election')?.value === 'leader';
@@ -47,7 +46,7 @@ test.each(['the leader', 'another node'])(
   },
 );
 
-test('a node that starts without a majority follows the plan of its store', async () => {
+test('a node that starts without a majority follows its stored plan', async () => {
   const { city, plansSince } = await runCity();
   const [plan = ''] = plansSince(MINUTE_MS);
   const [one = ''] = city.ids;

@@ -1,4 +1,7 @@
-/** A change that removes a voter has reached only that voter when the leader dies. */
+/**
+ * Tests a leader failure at a time when the change that removes a voter has reached only that
+ * voter.
+ */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
@@ -10,7 +13,7 @@ const replicaOf = (city: City, id: string) => city.place(id).stateOf('replica')?
 const votersAt = (city: City, id: string) =>
   votersOf(replicaOf(city, id)).voters.map(({ node }) => node);
 
-/** Lets time pass until the condition holds. */
+/** Advances virtual time until the condition holds. */
 const until = async (city: City, is: () => boolean) => {
   for (const endMs = city.now() + 30_000; !is() && city.now() < endMs; ) {
     await city.run(city.now() + 10);
@@ -18,22 +21,22 @@ const until = async (city: City, is: () => boolean) => {
   expect(is()).toBe(true);
 };
 
-test('a removed voter becomes leader if it alone holds the change that removes it', async () => {
+test('a removed voter becomes leader if no other node has the entry that removes it', async () => {
   const city = createCity({ seed: 1, district: 4 });
   const leader = () => leaderOf(city) ?? '';
   city.start();
   await until(city, () => leader() !== '');
   await city.run(city.now() + 5_000);
   const led = leader();
-  // One of three voters is down for a while, and a fourth node votes in its place.
+  // One of the three voters is down for a while, so a fourth node is promoted to voter.
   const dead = votersAt(city, led).find((id) => id !== led) ?? '';
   city.kill(dead, { silent: true });
   await until(city, () => votersAt(city, led).length === 4);
   await city.run(city.now() + 1_000);
   const four = votersAt(city, led);
   const out = four.findLast((id) => id !== led) ?? '';
-  // It returns, and there is one voter too many. The leader's change reaches only the removed
-  // voter.
+  // The failed voter restarts, so there is one voter too many. The leader's change reaches only the
+  // voter that it removes.
   const others = four.filter((id) => id !== led && id !== out);
   for (const id of others) city.cut(led, id);
   city.restart(dead);

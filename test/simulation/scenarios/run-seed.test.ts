@@ -1,6 +1,5 @@
 /**
- * A few fixed seeds for every test run, the schedules that seeds draw, and the search for shorter
- * schedules.
+ * Tests a few fixed seeds, the fault schedules that seeds generate, and the shrinking of schedules.
  */
 
 import { expect, test } from 'vitest';
@@ -11,7 +10,7 @@ import { shrink } from '../../../simulation/scenarios/shrink.ts';
 
 const MINUTE_MS = 60_000;
 
-const HEAVY = 'seed %i of five nodes and three minutes of heavy faults violates nothing';
+const HEAVY = 'seed %i violates no invariant with five nodes and three minutes of heavy faults';
 const runHeavy = async (seed: number) => {
   const run = { seed, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const };
   const outcome = await simulate(run);
@@ -25,7 +24,7 @@ test.each([3, 4])(HEAVY, { tags: ['long', 'repeated'], timeout: 30_000 }, runHea
 test.each([5, 6, 7, 8])(HEAVY, { tags: 'long', timeout: 30_000 }, runHeavy);
 
 const APART =
-  'seed %i of six nodes that are founded apart ends with one group despite heavy faults';
+  'seed %i ends with one cluster when six nodes bootstrap separately under heavy faults';
 const runApart = async (seed: number) => {
   const run = { seed, nodes: 6, durationMs: MINUTE_MS, faults: 'heavy' as const, apart: true };
   const outcome = await simulate(run);
@@ -43,7 +42,7 @@ test('without faults there is one leader and no crash', async () => {
   expect(outcome.settledSeconds).toBeLessThan(5);
 });
 
-test('a seed always draws the same schedule, in order, within its time, and with every kind of fault', () => {
+test('a seed always generates the same schedule, which is sorted, ends in time and has every kind of fault', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const drawn = (seed: number) =>
     drawSchedule({ seed, nodes, level: 'heavy', untilMs: 60 * MINUTE_MS });
@@ -69,14 +68,14 @@ test('a seed always draws the same schedule, in order, within its time, and with
   ]);
 });
 
-test('only the selected positions of a schedule happen', () => {
+test('`only` selects faults by their index in the schedule', () => {
   const options = { seed: 4, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const };
   const all = faultsOf(options);
   expect(faultsOf({ ...options, only: [0, 2] })).toEqual([all[0], all[2]]);
   expect(faultsOf({ ...options, only: [] })).toEqual([]);
 });
 
-test('shrinking finds the few faults that matter', async () => {
+test('shrinking finds the minimal set of faults that causes the failure', async () => {
   let runs = 0;
   const places = await shrink({
     places: Array.from({ length: 40 }, (_, k) => k),
@@ -90,12 +89,12 @@ test('shrinking finds the few faults that matter', async () => {
   expect(runs).toBeLessThan(60);
 });
 
-test('shrinking stops at its limit with what it has', async () => {
+test('shrinking returns its best result when it reaches the run limit', async () => {
   const places = await shrink({ places: [1, 2, 3, 4], runsMax: 1, fails: async () => true });
   expect(places).toEqual([3, 4]);
 });
 
-test('a summary adds up its runs and names the seeds that failed', async () => {
+test('a summary totals its runs and lists the failed seeds', async () => {
   const outcome = await simulate({ seed: 1, nodes: 1, durationMs: 5_000, faults: 'none' });
   const violation = { invariant: 'logs match' as const, t: 1, node: 'n1', message: 'no' };
   const total = totalOf([outcome, { ...outcome, seed: 2, violations: [violation] }], 1_000);

@@ -1,8 +1,7 @@
 /**
- * Deliberate faults that a simulated city must detect. The machines are changed as in
- * `test/simulation/model-checker/sabotage.test.ts`, but run in whole nodes on a virtual clock.
+ * Deliberate faults that the simulation must detect. The machines are modified as in
+ * `test/simulation/model-checker/sabotage.test.ts`, but run in complete nodes on a virtual clock.
  * These faults need more time or more terms than a model covers.
- *
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
@@ -22,8 +21,8 @@ const sabotaged = (sabotage: Sabotage): Copy => {
 };
 
 /**
- * The number of leaders that three nodes have had after one of them was cut off for a while and
- * returned.
+ * Returns the number of leaders that three nodes have elected after one follower was isolated for a
+ * while and then rejoined.
  */
 const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number> => {
   const { createCity } = (await load('simulation/district/city.ts')) as typeof Cities;
@@ -40,7 +39,7 @@ const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number>
   return [...city.invariants.groups.values()].reduce((sum, { leaders }) => sum + leaders.size, 0);
 };
 
-test('without a pre-vote, a cut-off node that returns costs the leader its term', async () => {
+test('without a pre-vote, an isolated node that rejoins deposes the leader', async () => {
   const noPreVote = {
     file: 'machines/consensus/election.ts',
     replace: "{ guard: 'mayStand', target: '#election.prospective' },",
@@ -50,7 +49,7 @@ test('without a pre-vote, a cut-off node that returns costs the leader its term'
   expect(await leadersAfterReturn(sabotaged(noPreVote))).toBeGreaterThan(1);
 }, 60_000);
 
-/** The violated invariants of the first seed that has any. */
+/** Returns the violated invariants of the first seed that violates any. */
 const violatedBySeeds = async ({ load }: Pick<Copy, 'load'>): Promise<string[]> => {
   const { simulate } = (await load('simulation/scenarios/run-seed.ts')) as typeof Simulate;
   for (const seed of [1, 2, 3]) {
@@ -61,7 +60,7 @@ const violatedBySeeds = async ({ load }: Pick<Copy, 'load'>): Promise<string[]> 
   return [];
 };
 
-test('seeds detect an acknowledgement that does not wait for the disk', async () => {
+test('seeded runs detect an acknowledgement that is sent before the entry is persisted', async () => {
   const tooEarly = {
     file: 'machines/consensus/backup.ts',
     replace: 'index: Math.min(durable, matched) }',
@@ -71,7 +70,7 @@ test('seeds detect an acknowledgement that does not wait for the disk', async ()
   expect(await violatedBySeeds(sabotaged(tooEarly))).toEqual(['acknowledged is durable']);
 }, 120_000);
 
-test('a voter that checks again and again without a pause is detected soon', async () => {
+test('a voter in a busy loop of election timers is detected quickly', async () => {
   const noStore = {
     file: 'machines/consensus/quorum.ts',
     replace: 'if (place < 0 || !isVoter(self)) return line.length + 1;',
@@ -84,8 +83,8 @@ test('a voter that checks again and again without a pause is detected soon', asy
     city.start();
     await city.run(10_000);
     const [lost = '', gone = ''] = city.ids.filter((id) => id !== leaderOf(city));
-    // Its new store cannot become a voter, and the leader steps down. Only its name makes it stand
-    // for election.
+    // The wiped node's new store cannot become a voter, and the leader steps down. The node tries
+    // to start an election only because its id is still in the voter list.
     city.kill(gone);
     city.kill(lost);
     city.restart(lost, { wipe: true });

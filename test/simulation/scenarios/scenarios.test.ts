@@ -1,4 +1,4 @@
-/** The classic scenarios, each with a golden journal to read. */
+/** Tests the classic cluster scenarios, each against a readable golden journal. */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { type City, createCity } from '../../../simulation/district/city.ts';
@@ -11,7 +11,7 @@ import {
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { GoldenJournal } from './golden-journal.ts';
 
-/** By then a city of five has founded its group and has converged. */
+/** Time by which five nodes have bootstrapped a cluster and converged. */
 const SETTLED_MS = 10_500;
 
 interface Scene {
@@ -21,7 +21,7 @@ interface Scene {
   readonly others: readonly string[];
 }
 
-/** Five nodes that have converged. The golden journal starts here. */
+/** Runs five nodes until they have converged. The golden journal starts at that time. */
 const five = async (seed: number, loadMs = 1_000): Promise<Scene> => {
   const golden = new GoldenJournal(SETTLED_MS);
   const city = createCity({ seed, district: 5, journal: golden.add });
@@ -33,7 +33,7 @@ const five = async (seed: number, loadMs = 1_000): Promise<Scene> => {
   return { city, golden, leader, others: city.ids.filter((id) => id !== leader) };
 };
 
-/** The city has converged again and has committed something new. */
+/** Asserts that the cluster converges again and commits a new entry by `untilMs`. */
 const expectSettled = async (city: City, untilMs: number) => {
   const since = progressOf(city);
   await city.run(untilMs);
@@ -43,7 +43,7 @@ const expectSettled = async (city: City, untilMs: number) => {
 
 const replicaOf = (city: City, id: string) => city.place(id).observed.replica() as Replica;
 
-test('five nodes found a group, elect a leader, enrol and adopt a plan', async () => {
+test('five nodes bootstrap a cluster, elect a leader, enrol and adopt a plan', async () => {
   const golden = new GoldenJournal();
   const city = createCity({ seed: 21, district: 5, journal: golden.add });
   city.start();
@@ -53,7 +53,7 @@ test('five nodes found a group, elect a leader, enrol and adopt a plan', async (
   golden.expectGolden('founding', 'Five nodes found a group, elect a leader and adopt a plan');
 });
 
-test('when the leader crashes another node leads, and the old leader returns as a follower', async () => {
+test('a crashed leader is replaced and rejoins as a follower', async () => {
   const { city, golden, leader } = await five(22);
   city.kill(leader);
   await city.run(15_000);
@@ -65,7 +65,7 @@ test('when the leader crashes another node leads, and the old leader returns as 
   golden.expectGolden('leader-crash', 'The leader crashes and comes back');
 });
 
-test('of five nodes split into two and three, only the three go on committing', async () => {
+test('when five nodes are partitioned into two and three, only the majority keeps committing', async () => {
   const { city, golden, leader, others } = await five(23);
   const two = [leader, others[0] as string].sort();
   const three = others.slice(1);
@@ -80,7 +80,7 @@ test('of five nodes split into two and three, only the three go on committing', 
   golden.expectGolden('partition', 'Five nodes are split into two, with the leader, and three');
 });
 
-test('a cut-off leader steps down, and disturbs nobody when it returns', async () => {
+test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', async () => {
   const { city, golden, leader, others } = await five(24);
   city.partition([[leader]]);
   await city.run(18_000);
@@ -95,7 +95,7 @@ test('a cut-off leader steps down, and disturbs nobody when it returns', async (
   golden.expectGolden('cut-off-leader', 'The leader is cut off and returns');
 });
 
-test('a follower that is far behind receives a snapshot and the end of the log', async () => {
+test('a follower that is far behind receives a snapshot and the tail of the log', async () => {
   const { city, golden, others } = await five(25, 50);
   const late = others.at(-1) as string;
   city.kill(late);
@@ -124,7 +124,7 @@ test('a new node joins and becomes a voter', async () => {
   golden.expectGolden('join', 'A fifth node joins four');
 });
 
-test('a leader that is stopped hands over, says goodbye and is no longer a member', async () => {
+test('a stopped leader transfers leadership and leaves the cluster', async () => {
   const { city, golden, leader, others } = await five(27);
   city.stop(leader);
   await expectSettled(city, 25_000);
@@ -135,7 +135,7 @@ test('a leader that is stopped hands over, says goodbye and is no longer a membe
   golden.expectGolden('leave', 'The leader leaves cleanly');
 });
 
-test('a node that lost its disk returns as a learner and becomes a voter again', async () => {
+test('a node that lost its disk rejoins as a learner and becomes a voter again', async () => {
   const { city, golden, others } = await five(28);
   const lost = others[1] as string;
   const store = city.place(lost).observed.store;
@@ -149,7 +149,7 @@ test('a node that lost its disk returns as a learner and becomes a voter again',
   golden.expectGolden('lost-disk', 'A voter loses its disk');
 });
 
-test('two groups that were founded apart merge soon after they meet', async () => {
+test('two separately bootstrapped clusters merge soon after the partition heals', async () => {
   const golden = new GoldenJournal(SETTLED_MS);
   const { expect: _, ...district } = town(5);
   const city = createCity({ seed: 29, district, journal: golden.add });

@@ -1,6 +1,6 @@
 /**
- * Cities with shared intersections in difficult situations: separate groups, skewed clocks,
- * preemption calls with dying leaders, and late greens.
+ * Difficult scenarios for shared intersections: separate clusters, skewed clocks, preemption calls
+ * during leader changes, and late greens.
  */
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -12,23 +12,23 @@ import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 type CityModule = Pick<typeof Cities, 'createCity'>;
 
 /**
- * A city of new nodes shows its first greens by then: the nodes have settled and have been granted
- * rights of way.
+ * Time by which new nodes show their first greens: the waiting period after joining has passed, and
+ * rights of way have been granted.
  */
 export const LIT_MS = settlingMs(lan()) + 25_000;
 const OFFSET_MS_MAX = 100_000_000;
 
 /**
- * Three of the four nodes of one intersection lose their disks and found a group of their own. The
- * other nodes of the district do not know of it.
+ * Three of the four nodes of one intersection lose their disks and bootstrap their own cluster. The
+ * other nodes of the district are unaware of that cluster.
  */
 export const separateGroups = async ({ createCity }: CityModule) => {
   const { expect: _, ...district } = sharedTown([4, 4]);
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
   const city = createCity({ seed: 63, district, clocks });
   city.start();
-  // At this moment the remaining node has a green ahead, while the new group will grant greens to
-  // the others.
+  // At this time, the remaining node holds a grant for an upcoming green, while the new cluster
+  // will grant greens to the other three nodes.
   await city.run(2 * LIT_MS + 8_000);
   const moved = ['n1e', 'n1s', 'n1w'];
   for (const id of moved) city.kill(id);
@@ -38,8 +38,9 @@ export const separateGroups = async ({ createCity }: CityModule) => {
 };
 
 /**
- * Two intersections. The nodes of the second one estimate the time of a leader at the first one too
- * late or too early by half of `ms`. The error has opposite signs on the two streets.
+ * Simulates two intersections with asymmetric network delays. The nodes of the second intersection
+ * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
+ * the two streets.
  */
 export const skewClocks = async ({ createCity }: CityModule, ms: number) => {
   const clockDriftPpmMax = 100;
@@ -55,7 +56,7 @@ export const skewClocks = async ({ createCity }: CityModule, ms: number) => {
   return city;
 };
 
-/** One preemption call follows another, and each time the leader is cut off. */
+/** Sends a series of preemption calls and isolates the leader after each call. */
 export const callsAndLeaderChanges = async ({ createCity }: CityModule) => {
   const city = createCity({ seed: 65, district: sharedTown([4]) });
   city.start();
@@ -64,7 +65,8 @@ export const callsAndLeaderChanges = async ({ createCity }: CityModule) => {
     const [asked = ''] = city.running();
     const call = { id: group, intersection: 'x1', group, forS: 10 };
     city.place(asked).propose({ kind: 'preempt.call', ...call });
-    // Many rights have been granted by then, so the leader has some in flight when it is cut off.
+    // Many rights of way have been granted by then, so some grants are in flight when the leader is
+    // isolated.
     await city.run(city.now() + 4_500);
     const leader = leaderOf(city);
     if (leader === undefined) continue;
@@ -76,9 +78,9 @@ export const callsAndLeaderChanges = async ({ createCity }: CityModule) => {
 };
 
 /**
- * The host of one node is suspended until shortly before its green, so its driver lights the green
- * late, after the initial red. Just after that, a preemption call requests the green of another
- * group.
+ * Suspends the host of one node until shortly before its green, so that its lamp driver lights the
+ * green late, after the initial red. A preemption call for another signal group follows shortly
+ * afterwards.
  */
 export const lateGreen = async ({ createCity }: CityModule) => {
   let lamps: Lamps = {};
@@ -100,7 +102,8 @@ export const lateGreen = async ({ createCity }: CityModule) => {
   const [group, id] = leaderOf(city) === 'n1n' ? ['S', 'n1s'] : ['N', 'n1n'];
   city.suspend(id, 4_800);
   await until(group);
-  // So late that the node releases its green before the schedule stops waiting for it.
+  // The call is delayed so that the node releases its green before the schedule stops waiting for
+  // the release.
   await city.run(city.now() + 2_800);
   const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
   city.place(id).propose({ kind: 'preempt.call', ...call });

@@ -1,12 +1,11 @@
 /**
- * Deliberate faults in rights of way that a simulated city must detect. The machines are changed as
- * in `sabotage.test.ts`, and each fault gets the city in which it matters. In the same cities the
- * unchanged machines violate nothing.
+ * Deliberate faults in rights of way that the simulation must detect. The machines are modified as
+ * in `sabotage.test.ts`, and each fault runs in a scenario that exposes it. The unchanged machines
+ * violate no invariant in the same scenarios.
  *
- * One fault is left to the model checker: a node that trusts its own disk after a start. It only
- * matters when one message is lost and another is not, which an exhaustive search finds sooner than
- * seeds do.
- *
+ * One fault is left to the model checker: a restarted node that relies on its stored state. That
+ * fault matters only if one particular message is lost and another is delivered, which an
+ * exhaustive search finds sooner than random seeds do.
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
@@ -34,17 +33,19 @@ const apart: Run = async (cityModule) => {
   await city.run(city.now() + 60_000);
   return city;
 };
-/** Half of it is the error of a clock: most of the bound, and more than the whole bound. */
+/**
+ * The clock error is half of the delay: just within the bound at 330 ms, and beyond it at 700 ms.
+ */
 const slightly: Run = (cityModule) => skewClocks(cityModule, 330);
 const widely: Run = (cityModule) => skewClocks(cityModule, 700);
 
 test.each([
-  ['calls and changes of leaders', callsAndLeaderChanges],
+  ['preemption calls and leader changes', callsAndLeaderChanges],
   ['greens that are lit late', lateGreen],
-  ['clocks that are off by as much as they may', slightly],
-  ['clocks that are off by more', widely],
+  ['clock errors within the bound', slightly],
+  ['clock errors beyond the bound', widely],
 ] as const)(
-  'the unchanged machines violate nothing with %s',
+  'the unchanged machines violate no invariant with %s',
   async (_, run) => {
     const { violations, invariants } = await ran(original, run);
     expect(violations).toEqual([]);
@@ -55,7 +56,7 @@ test.each([
 
 test.each<[string, Run, Sabotage, string[]]>([
   [
-    'ignore the clock bound',
+    'the clock error bound is ignored',
     widely,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
@@ -65,7 +66,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['greens have a right', 'never two greens'],
   ],
   [
-    'one bound instead of two',
+    'only one of the two clock error bounds is applied',
     slightly,
     {
       file: 'machines/replicated-state/right-of-way.ts',
@@ -75,7 +76,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'no clearance between rights of way',
+    'there is no clearance between rights of way',
     callsAndLeaderChanges,
     {
       file: 'machines/shared-intersection/grant.ts',
@@ -85,18 +86,19 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'cut short without a release',
+    'a right of way is shortened without a release',
     callsAndLeaderChanges,
     {
       file: 'machines/replicated-state/right-of-way.ts',
       replace: 'if (own === newest) return interval.untilMs + boundsMs;',
       by: 'if (own === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
-    // The log forgets a right that has ended, and its holder forgets it too.
+    // A right of way that has ended is removed from the replicated state, so its holder drops it
+    // too.
     ['never two greens', 'greens are kept'],
   ],
   [
-    'released when the lamps were meant to let go',
+    'a release uses the planned end of a green instead of the actual end',
     lateGreen,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
@@ -106,7 +108,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'green without a committed right of way',
+    'a green is lit without a committed right of way',
     callsAndLeaderChanges,
     {
       file: 'machines/consensus/primary.ts',
@@ -116,7 +118,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['committed is final', 'logs match', 'states agree', 'leaders are complete'],
   ],
   [
-    'counted in another group at once',
+    'a node does not wait after joining another cluster',
     apart,
     {
       file: 'machines/replicated-state/right-of-way.ts',
@@ -126,7 +128,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
 ])(
-  '"%s" is detected',
+  'the simulation detects the fault "%s"',
   async (_, run, sabotage, expected) => {
     const { violations } = await ran(sabotaged(sabotage), run);
     expect(expected).toContain(violations[0]?.invariant);

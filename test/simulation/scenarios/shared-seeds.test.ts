@@ -1,7 +1,7 @@
 /**
- * Seeds of larger cities with shared intersections, with clock drift, stalls, lost writes and
- * partitions. The tests in `hours-*.test.ts` run for hours of virtual time, and `npm run soak` for
- * as long as you like.
+ * Runs seeded simulations of larger districts with shared intersections, clock drift, stalls, lost
+ * writes and partitions. The tests in `hours-*.test.ts` cover hours of virtual time, and `npm run
+ * soak` runs for any duration.
  */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
@@ -10,7 +10,8 @@ import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 const MINUTES = 4;
 
-const SEED = 'seed %i of %i nodes at shared intersections violates nothing (founded apart: %s)';
+const SEED =
+  'seed %i violates no invariant with %i nodes at shared intersections (bootstrapped separately: %s)';
 
 const runSeed = async (seed: number, nodes: number, apart: boolean) => {
   const run = { seed, nodes, durationMs: MINUTES * 60_000, faults: 'heavy' as const };
@@ -33,14 +34,14 @@ test.each<[number, number, boolean]>([
   [4, 8, true],
 ])(SEED, { tags: 'long', timeout: 90_000 }, runSeed);
 
-test('without faults every shared intersection serves all its groups, and preemption calls get their green', {
+test('without faults, every shared intersection serves all its signal groups, and preemption calls get their green', {
   tags: 'long',
   timeout: 90_000,
 }, async () => {
   const run = { seed: 1, nodes: 8, durationMs: 6 * 60_000, faults: 'none' as const, shared: true };
   const outcome = await simulate(run);
   expect(outcome).toMatchObject({ violations: [], leaderChanges: 0, groups: 1, nodes: 8 });
-  // After the first minute, two intersections have two or three greens in about every twenty
+  // After the first minute, the two intersections show two or three greens about every twenty
   // seconds.
   expect(outcome.greens).toBeGreaterThan(40);
   expect(outcome.releases).toBeGreaterThan(0);
@@ -51,7 +52,7 @@ test.each<[number, boolean | 4, number]>([
   [5, true, 5],
   [1, true, 2],
 ])(
-  'a city of %i nodes, shared by %s, is rounded to whole intersections: %i nodes',
+  'a district of %i nodes with `shared: %s` is rounded up to whole intersections: %i nodes',
   async (nodes, shared, made) => {
     const run = { seed: 1, nodes, durationMs: 3_000, faults: 'none' as const, shared };
     expect(await simulate(run)).toMatchObject({ nodes: made });
@@ -59,7 +60,7 @@ test.each<[number, boolean | 4, number]>([
   60_000,
 );
 
-test('a seed draws the number of nodes of each intersection, and every number occurs', () => {
+test('a seed determines the number of nodes at each intersection, and every size occurs', () => {
   const mixes = Array.from({ length: 30 }, (_, seed) => drawSharers(seed, 9));
   expect(drawSharers(7, 9)).toEqual(drawSharers(7, 9));
   for (const mix of mixes) expect(mix.reduce<number>((sum, one) => sum + one, 0)).toBe(9);
@@ -67,7 +68,7 @@ test('a seed draws the number of nodes of each intersection, and every number oc
 });
 
 test.each([[[2, 3, 4]], [[4]], [[2, 2]]] as const)(
-  'a generated town of intersections shared by %j nodes passes the checks of a district file',
+  'a generated district with intersections shared by %j nodes passes district file validation',
   (mix) => {
     const result = checkDistrict(JSON.parse(JSON.stringify(sharedTown(mix))));
     expect(result).toMatchObject({ district: { expect: mix.reduce<number>((a, b) => a + b, 0) } });

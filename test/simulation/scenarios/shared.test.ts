@@ -1,7 +1,6 @@
 /**
- * Shared intersections in whole cities, while leaders die, groups separate and nodes change their
- * group.
- *
+ * Tests shared intersections in simulated districts while leaders fail, clusters split and nodes
+ * move to another cluster.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -26,7 +25,7 @@ const shared = (mix: readonly Sharers[], seed: number): City => {
 
 const greensOf = (city: City) => city.invariants.streets.counts.greens;
 
-test('the death of a leader at any moment costs the surviving nodes no green', async () => {
+test('a leader failure at any time does not interrupt the greens of the surviving nodes', async () => {
   const city = shared([4, 4], 61);
   await city.run(LIT_MS);
   expect(greensOf(city)).toBeGreaterThan(0);
@@ -38,14 +37,14 @@ test('the death of a leader at any moment costs the surviving nodes no green', a
     city.kill(leader, { silent: draw.chance(0.5) });
     await city.run(city.now() + 20_000);
     city.restart(leader);
-    // The invariant 'greens are kept' checks that no green is cut short. New greens also start
-    // meanwhile.
+    // The invariant 'greens are kept' checks that no green is cut short. New greens must also start
+    // during the outage.
     expect(city.violations).toEqual([]);
     expect(greensOf(city)).toBeGreaterThan(before);
   }
 }, 120_000);
 
-test('new nodes show red until no right of way of a former group can be lit any more', async () => {
+test('new nodes show red until all rights of way of a previous cluster have expired', async () => {
   const city = shared([4], 62);
   await city.run(settlingMs(lan()));
   expect(greensOf(city)).toBe(0);
@@ -54,7 +53,7 @@ test('new nodes show red until no right of way of a former group can be lit any 
   expect(city.violations).toEqual([]);
 }, 60_000);
 
-test('the first stage after flashing is lit from the start of its right of way to the end', async () => {
+test('the first stage after flashing is lit for the whole of its right of way', async () => {
   const lit: { group: string; lamp: string; t: number }[] = [];
   const grants: GrantRights[] = [];
   const city = createCity({
@@ -86,13 +85,13 @@ test('the first stage after flashing is lit from the start of its right of way t
   expect(first?.grants.length).toBeGreaterThan(0);
 }, 60_000);
 
-test('two groups never both serve an intersection, even if one does not know of the other', {
+test('two clusters never control the same intersection, even if one is unaware of the other', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
   const { city, moved } = await separateGroups({ createCity });
-  // The former group uses the rights that it has granted, then nobody serves the intersection, and
-  // then the new group has settled.
+  // The old cluster first uses the rights of way that it has granted. The intersection is then not
+  // served until the new cluster's waiting period ends.
   await city.run(city.now() + 20_000);
   const left = greensOf(city);
   await city.run(city.now() + settlingMs(lan()) + 40_000);

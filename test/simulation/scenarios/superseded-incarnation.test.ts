@@ -1,6 +1,6 @@
 /**
- * Nodes that lost their disk while the time of day of their host was set back. Other nodes know a
- * later incarnation of them, and yet they return to service.
+ * Tests nodes that lose their disk while their host's wall clock is set back. Their peers have seen
+ * a newer incarnation, but the nodes must still return to service.
  */
 import { expect, test } from 'vitest';
 import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
@@ -12,14 +12,17 @@ import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.t
 
 import { LIT_MS } from './shared-cities.ts';
 
-/** By how much the time of day is set back. */
+/** Amount by which the wall clock is set back. */
 const BACK_MS = 600_000;
 /**
- * Two incarnations in turn listen for duplicates of their id, and then the node may command its
- * lamps.
+ * Time until the node may command its lamps: two consecutive incarnations each listen for
+ * duplicates of the node's id.
  */
 const READY_MS_MAX = 2 * 2 * lan().joinAnnounceMs + 100;
-/** A sequence from the former incarnation runs to its end before the new one commands the lamps. */
+/**
+ * Time until the new incarnation commands the lamps, which requires the previous incarnation's lamp
+ * sequence to finish.
+ */
 const SERVES_MS_MAX = 30_000;
 
 const backupOf = (city: City) => {
@@ -28,13 +31,13 @@ const backupOf = (city: City) => {
 };
 
 const lifeOf = (city: City, id: string) => city.place(id).observed.incarnation;
-/** The incarnation of a node that its lamp driver obeys. */
+/** Returns the incarnation of a node that its lamp driver has accepted. */
 const followed = (city: City, id: string) => city.place(id).cabinet?.lastWordOf(id)?.incarnation;
 
-/** Whether the node may command its lamps. */
+/** True if the node may command its lamps. */
 const isReady = (city: City, id: string) => city.place(id).stateOf('phases')?.value !== 'dark';
 
-/** Restarts a node without its disk, on a host with a wrong time of day. */
+/** Restarts a node with an empty disk and with its host's wall clock set back. */
 const loseAll = (city: City, id: string) => {
   city.setWall(id, -BACK_MS);
   city.restart(id, { wipe: true });
@@ -42,11 +45,11 @@ const loseAll = (city: City, id: string) => {
 
 type End = 'kill' | 'stop';
 test.each<[string, End, number]>([
-  ['was killed, so that its peers forget it soon', 'kill', 10_000],
-  ['was killed just now, so that its peers still see it', 'kill', 1],
-  ['said goodbye, which its peers remember', 'stop', 4_000],
+  ['was killed long enough ago for its peers to remove it', 'kill', 10_000],
+  ['was killed so recently that its peers still list it', 'kill', 1],
+  ['left cleanly, which its peers have recorded', 'stop', 4_000],
 ])(
-  'a node that lost its disk and its time of day, and %s, serves again',
+  'a node with a wiped disk and a clock that was set back returns to service if it %s',
   async (_, end, downMs) => {
     const city = createCity({ seed: 81, district: 5 });
     city.start();
@@ -72,7 +75,7 @@ test.each<[string, End, number]>([
   },
 );
 
-test('a node of a shared intersection serves again, although the log has registered its former incarnation', async () => {
+test('a node at a shared intersection returns to service although the log has registered its previous incarnation', async () => {
   const city = createCity({ seed: 82, district: sharedTown([4]) });
   city.start();
   await city.run(LIT_MS);
@@ -84,14 +87,15 @@ test('a node of a shared intersection serves again, although the log has registe
   loseAll(city, id);
   await city.run(sinceMs + READY_MS_MAX);
   expect(isReady(city, id)).toBe(true);
-  // Like every node that lost its disk, it settles first and then gets its next green.
+  // Like every node that lost its disk, this node completes the waiting period before it gets its
+  // next green.
   await city.run(sinceMs + settlingMs(lan()) + SERVES_MS_MAX);
   expect(followed(city, id)).toBe(lifeOf(city, id));
   expect(lifeOf(city, id)).toBeGreaterThan(former);
   expect(city.violations).toEqual([]);
 });
 
-test('all nodes of a city at once serve again, although no peer is left to tell them their incarnation', async () => {
+test('all nodes return to service after a simultaneous wipe, although no peer has a record of their incarnations', async () => {
   const city = createCity({ seed: 83, district: 3 });
   city.start();
   await city.run(15_000);

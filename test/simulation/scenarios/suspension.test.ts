@@ -1,6 +1,6 @@
 /**
- * Suspended hosts: the clock and all processes of a host stand still for a while and detect this
- * when they resume.
+ * Tests suspended hosts. The clock and all processes of a host are paused for a while, and the
+ * processes detect the suspension when they resume.
  */
 import { expect, test } from 'vitest';
 import { type City, createCity } from '../../../simulation/district/city.ts';
@@ -10,7 +10,7 @@ import { town } from '../../../simulation/district/town.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
 
-test('a suspended clock continues from where it stood, and so do its timers', () => {
+test('a suspended clock and its timers resume from where they were paused', () => {
   const virtual = new VirtualClock();
   const clock = new HostClock(virtual, { offsetMs: 1_000 });
   const fired: number[] = [];
@@ -27,7 +27,7 @@ test('a suspended clock continues from where it stood, and so do its timers', ()
   expect(clock.now()).toBeCloseTo(1_000 + 4_000, 6);
 });
 
-test('a process on a suspended host receives nothing until the host resumes, and then everything', () => {
+test('a process on a suspended host receives its queued input only when the host resumes', () => {
   const virtual = new VirtualClock();
   const clock = new HostClock(virtual);
   const loop = new EventLoop(clock);
@@ -43,7 +43,7 @@ test('a process on a suspended host receives nothing until the host resumes, and
   expect(seen).toEqual(['driver', 'datagram', 'timer']);
 });
 
-test('a process learns how long its clock stood still, within 50 ms or when it checks', () => {
+test('a process detects the length of a suspension within 50 ms, or immediately if it checks', () => {
   const virtual = new VirtualClock();
   const clock = new HostClock(virtual);
   const told: string[] = [];
@@ -68,7 +68,10 @@ interface Word {
   readonly type: string;
 }
 
-/** A city that has converged, and what its nodes send and emit from then on. */
+/**
+ * Runs a simulation until it has converged, recording the messages, local events and greens of its
+ * nodes.
+ */
 const awake = async (shared: boolean) => {
   const words: Word[] = [];
   const district = shared ? sharedTown([4]) : town(4);
@@ -93,15 +96,15 @@ const awake = async (shared: boolean) => {
 
 const leaderOf = (city: City) => {
   const leader = city.ids.find((id) => city.place(id).stateOf('election')?.value === 'leader');
-  if (leader === undefined) throw new Error('nobody leads');
+  if (leader === undefined) throw new Error('no leader was elected');
   return leader;
 };
 
 test.each([
-  ['of a district of crossroads', false],
+  ['of unshared intersections', false],
   ['of a shared intersection', true],
 ])(
-  'a leader %s steps down after its host was suspended, sends no time from its clock, and returns',
+  'a leader %s steps down after its host was suspended, sends no stale time, and rejoins',
   async (_, shared) => {
     const { city, words } = await awake(shared);
     const leader = leaderOf(city);
@@ -116,9 +119,9 @@ test.each([
     expect(of('clock.jumped')).toHaveLength(1);
     expect(of('clock.jumped')[0]?.atMs).toBeLessThanOrEqual(from + 851);
     const voided = after.findIndex(({ type }) => type === 'timekeeper.voided');
-    const told = after.findIndex(({ type }) => type === 'timekeeper.tell');
+    const firstTimeResponse = after.findIndex(({ type }) => type === 'timekeeper.tell');
     expect(voided).toBeGreaterThanOrEqual(0);
-    expect(told === -1 || told > voided).toBe(true);
+    expect(firstTimeResponse === -1 || firstTimeResponse > voided).toBe(true);
     expect(of('election.lost').length).toBeGreaterThan(0);
     expect(whyNotConverged(city)).toBeUndefined();
   },
@@ -134,6 +137,6 @@ test('no two greens conflict while the hosts of a shared intersection are suspen
     await city.run(city.now() + draw.between(100, 9_000));
   }
   expect(city.violations).toEqual([]);
-  // Lamps that are always red would prove nothing.
+  // Lamps that stay red would satisfy the invariants trivially.
   expect(words.filter(({ type }) => type === 'green').length).toBeGreaterThan(20);
 });

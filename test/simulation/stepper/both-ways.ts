@@ -1,4 +1,7 @@
-/** Steps a machine by XState and compiled, and reports where they differ. */
+/**
+ * Runs each step of a machine with both XState and the compiled stepper, and records any
+ * differences.
+ */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 import { canonicalText } from '../../../simulation/canonical-text.ts';
 import { compiled } from '../../../simulation/stepper/compiled-machine.ts';
@@ -16,7 +19,7 @@ interface Action {
   readonly params: unknown;
 }
 
-/** What a step did, as a text: the new snapshot, or the error, and the actions in their order. */
+/** Serialises the result of a step: the new snapshot or the error, and the actions in order. */
 const stepText = (transit: Transit, before: Snapshot, event: EventObject, scope: AnyActorScope) => {
   const actions: unknown[] = [];
   const actionExecutor = ({ type, params }: Action) => actions.push([type, params]);
@@ -37,7 +40,7 @@ export interface Comparison {
   readonly differences: { event: EventObject; state: unknown; byXState: string; ours: string }[];
 }
 
-/** Makes a compiled machine compare each of its steps with XState's. */
+/** Compiles a machine and instruments it to compare each step with XState's result. */
 export const compareSteps = (machine: AnyStateMachine, comparison: Comparison): AnyStateMachine => {
   const made = compiled(machine);
   const ours = made.transition as unknown as Transit;

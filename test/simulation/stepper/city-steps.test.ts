@@ -1,4 +1,6 @@
-/** Every event that simulated cities hear leads to the same with a compiled machine as by XState. */
+/**
+ * Tests that compiled machines and XState produce the same result for every event in a simulation.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type SimulateOptions, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
@@ -14,12 +16,12 @@ beforeAll(() => {
     Object.assign(machine, { transition: compareSteps(machine, comparison).transition });
   }
 });
-// Other files use the same machines after this one.
+// Restores the machines, because later test files share them.
 afterAll(() => {
   for (const { machine, transition } of machines) Object.assign(machine, { transition });
 });
 
-/** How many steps were compared in this city. */
+/** Runs a simulation and returns the number of steps that were compared. */
 const stepsIn = async (options: SimulateOptions): Promise<number> => {
   const { steps } = comparison;
   await simulate(options);
@@ -27,13 +29,13 @@ const stepsIn = async (options: SimulateOptions): Promise<number> => {
   return comparison.steps - steps;
 };
 
-test('in a small city', { timeout: 60_000 }, async () => {
+test('compiled machines match XState in a small simulation', { timeout: 60_000 }, async () => {
   const steps = await stepsIn({ seed: 1, nodes: 3, durationMs: 10_000, faults: 'light' });
   expect(steps).toBeGreaterThan(2_000);
 });
 
 test.each([1, 2, 3])(
-  'in city %i of five nodes, with heavy faults and shared intersections',
+  'compiled machines match XState with five nodes, heavy faults and shared intersections: seed %i',
   { tags: 'long', timeout: 300_000 },
   async (seed) => {
     const run = { seed, nodes: 5, durationMs: 60_000, faults: 'heavy', shared: true } as const;

@@ -1,4 +1,4 @@
-/** What a compiled machine refuses, and how it reports errors. */
+/** Tests which machines the compiler rejects, and how compiled machines report errors. */
 
 import { describe, expect, test } from 'vitest';
 import {
@@ -17,7 +17,7 @@ import {
 } from 'xstate';
 import { compiled, interpreted, isCompiled } from '../../../simulation/stepper/compiled-machine.ts';
 
-describe('a machine is refused by the name of what it has', () => {
+describe('compilation fails with an error that names the unsupported feature', () => {
   test.each([
     ['a history state', { initial: 'a', states: { a: {}, past: { type: 'history' } } }],
     ['a final state', { initial: 'a', states: { a: {}, end: { type: 'final' } } }],
@@ -28,7 +28,7 @@ describe('a machine is refused by the name of what it has', () => {
   });
 });
 
-test('a machine stays the same object, and is compiled once', () => {
+test('`compiled` returns the same machine object and compiles it only once', () => {
   const machine = createMachine({ initial: 'a', states: { a: {} } });
   expect(compiled(machine)).toBe(machine);
   const { transition } = machine;
@@ -43,7 +43,7 @@ test('`interpreted` restores XState’s own transition', () => {
   expect(isCompiled(machine)).toBe(false);
 });
 
-/** The snapshot after one `go` event. */
+/** Returns the snapshot after one `go` event. */
 const afterGo = (machine: AnyStateMachine) =>
   transition(machine, initialTransition(machine)[0], { type: 'go' })[0];
 

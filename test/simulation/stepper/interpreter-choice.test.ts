@@ -1,6 +1,6 @@
 /**
- * Which interpreter runs the machines. This file runs in the `virtual` project, which uses the
- * stepper, and in the `reference` project, which must not.
+ * Tests which interpreter runs the machines. This file runs in the `virtual` project, which uses
+ * the stepper, and in the `reference` project, which must not use it.
  */
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
@@ -14,7 +14,7 @@ const names = Object.keys(concerns) as (keyof typeof concerns)[];
 
 const usesStepper = ({ task }: TestContext): boolean => task.file.projectName !== 'reference';
 
-/** The machines that a simulated node is running. */
+/** Returns the machines that a simulated node is running. */
 const runningMachines = async (options: Partial<CityOptions>): Promise<AnyStateMachine[]> => {
   const city = createCity({ seed: 1, district: 1, ...options });
   city.start();
@@ -38,7 +38,7 @@ test('the model checker’s copies are compiled, except in the reference project
   expect(isCompiled(compileCopy(concerns.election))).toBe(usesStepper(context));
 });
 
-test.for([true, false])('`simulate` passes on `reference: %s`', async (reference, context) => {
+test.for([true, false])('`simulate` forwards `reference: %s`', async (reference, context) => {
   const copy = compiledNodeMachines().election;
   const { transition } = copy;
   context.onTestFinished(() => {

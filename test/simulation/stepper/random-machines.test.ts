@@ -1,4 +1,7 @@
-/** Compiled machines do what XState does, also with charts that nobody would write. */
+/**
+ * Tests that compiled machines behave like XState, even for unusual, randomly generated
+ * statecharts.
+ */
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
 import { random } from '../../../simulation/district/random.ts';
@@ -8,7 +11,7 @@ import { drawMachine, EVENTS } from './random-machines.ts';
 const MACHINES = 150;
 const EVENTS_EACH = 30;
 
-test(`${MACHINES} drawn machines answer ${EVENTS_EACH} events each as they do by XState`, () => {
+test(`${MACHINES} random machines each handle ${EVENTS_EACH} events exactly as XState does`, () => {
   const comparison: Comparison = { steps: 0, differences: [] };
   const states = new Set<string>();
   for (let seed = 1; seed <= MACHINES; seed += 1) {

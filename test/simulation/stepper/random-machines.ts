@@ -1,6 +1,6 @@
 /**
- * Draws machines from a seed that use every feature which compiled machines have, in combinations
- * that nobody would write.
+ * Generates random machines from a seed. They use every feature that compiled machines support, in
+ * combinations that hand-written machines would not contain.
  */
 import {
   type AnyStateMachine,
@@ -24,11 +24,11 @@ interface Given {
   readonly event: { readonly type: string };
 }
 
-/** The types of events that the machines may hear; they have no answer to the last one. */
+/** The event types that are sent to the machines. The last type has no transition of its own. */
 export const EVENTS = ['a', 'b', 'b.more', 'b.more.still', 'raised', 'unheard'] as const;
 const DESCRIPTORS = ['a', 'b', 'b.*', 'b.more', 'raised', '*'];
 const DEEPEST = 3;
-/** Drawn machines may go round for ever; both ways end that by an error. */
+/** Iteration limit. A random machine may loop forever, and both interpreters must then throw. */
 const ROUNDS_MAX = 20;
 
 interface Drawn {
@@ -85,7 +85,10 @@ export const drawMachine = (draw: Random): AnyStateMachine => {
     ])();
   const actions = (mayRaise = false) =>
     Array.from({ length: draw.below(3) }, () => action(mayRaise));
-  /** Only answers to events from outside raise others, or most machines would never rest. */
+  /**
+   * Creates a random transition. Only transitions on external events raise further events;
+   * otherwise most machines would loop forever.
+   */
   const transition = (descriptor = '') => ({
     ...(draw.chance(0.8) && { target: `#${draw.pick(ids)}` }),
     ...(draw.chance(0.3) && { reenter: true }),

@@ -1,7 +1,7 @@
 /**
- * A host runs a copy of another host's disk: two nodes with one id and one store. Exactly one goes
- * on: the one that is there, whatever the network does.
- *
+ * Tests a host that runs a copy of another host's disk, so that two nodes have the same id and
+ * store. Exactly one of them keeps running, regardless of partitions: the node that is currently in
+ * the cluster.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -11,12 +11,12 @@ import { type City, createCity } from '../../../simulation/district/city.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 const COPY = 'copy';
-/** By then the city has founded its group and has a plan. */
+/** Time by which the nodes have bootstrapped a cluster and adopted a plan. */
 const STARTED_MS = 15_000;
-/** Both sides of a healed network have met by then. */
+/** Time within which both sides of a healed partition have discovered each other. */
 const MET_MS = 15_000;
 
-/** Runs the copy of a node's disk on a host of its own. */
+/** Runs a copy of a node's disk on a separate host. */
 class CopiedNode {
   readonly #city: City;
   readonly #id: string;
@@ -79,20 +79,23 @@ const begin = async (seed: number, isLeader: boolean) => {
 };
 const pass = (city: City, ms: number) => city.run(city.now() + ms);
 
-/** Seeds, and whether the copied node leads. */
+/** Pairs of a seed and whether the copied node is the leader. */
 const CITIES = [1, 2].flatMap((seed) => [true, false].map((leads) => [seed, leads] as const));
 
-test.each(CITIES)('a copy beside its original ends: seed %d, leads: %s', async (seed, leads) => {
-  const { city, id, copy } = await begin(seed, leads);
-  copy.start();
-  await pass(city, MET_MS);
-  expect([copy.isOver, isOver(city, id)]).toEqual([true, false]);
-  expect(city.counts.outbids).toBe(0);
-  expect(city.violations).toEqual([]);
-});
+test.each(CITIES)(
+  'a copy that starts while its original is running stops: seed %d, leader: %s',
+  async (seed, leads) => {
+    const { city, id, copy } = await begin(seed, leads);
+    copy.start();
+    await pass(city, MET_MS);
+    expect([copy.isOver, isOver(city, id)]).toEqual([true, false]);
+    expect(city.counts.outbids).toBe(0);
+    expect(city.violations).toEqual([]);
+  },
+);
 
 test.each(CITIES)(
-  'a copy that started while it was cut off ends when it meets the original: seed %d, leads: %s',
+  'a copy that started in isolation stops when it discovers the original: seed %d, leader: %s',
   async (seed, leads) => {
     const { city, id, copy } = await begin(seed, leads);
     city.partition([[COPY]]);
@@ -107,7 +110,7 @@ test.each(CITIES)(
 );
 
 test.each(CITIES)(
-  'an original that was cut off ends when it meets the copy that took its place: seed %d, leads: %s',
+  'an isolated original stops when it discovers the copy that replaced it: seed %d, leader: %s',
   async (seed, leads) => {
     const { city, id, copy } = await begin(seed, leads);
     city.partition([[id]]);
@@ -122,7 +125,7 @@ test.each(CITIES)(
 );
 
 test.each([0, 100, 250, 400, 600, 2_000])(
-  'of a copy and an original that restarts %d ms later exactly one goes on',
+  'exactly one node keeps running if the original restarts %d ms after its copy starts',
   async (laterMs) => {
     const { city, id, copy } = await begin(4, false);
     city.kill(id);

@@ -1,7 +1,6 @@
 /**
- * Stores are put back from an old backup, and a node still has what is lost with them. Both sides say
- * so, and the city goes on.
- *
+ * Tests stores that are restored from an old backup while another node still has the lost entries.
+ * Both the leader and that node report the loss, and the cluster keeps operating.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -10,7 +9,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type City, createCity } from '../../../simulation/district/city.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
-/** Lets time pass although the invariants notice the loss. */
+/** Advances virtual time, ignoring the invariant violations that the lost entries cause. */
 const runOn = async (city: City, ms: number): Promise<void> => {
   const untilMs = city.now() + ms;
   do {
@@ -19,7 +18,7 @@ const runOn = async (city: City, ms: number): Promise<void> => {
   } while (city.violations.length > 0 && city.now() < untilMs - 1);
 };
 
-/** Puts a disk back to where its log ended with `index`. */
+/** Reverts a disk to the state in which its log ended at `index`. */
 const putBack = (city: City, id: string, index: number): void => {
   const { disk } = city.place(id);
   const lost = Array.from({ length: disk.lastIndex() - index }, (_, k) => logKey(index + 1 + k));
@@ -28,7 +27,7 @@ const putBack = (city: City, id: string, index: number): void => {
 
 const commitOf = (city: City, id: string) => city.place(id).observed.replica()?.commit as number;
 
-/** A city whose journal shows what its nodes report of lost entries. */
+/** Starts a simulation. `reports` returns the nodes' reports of lost entries from the journal. */
 const begin = async (seed: number, nodes: number) => {
   const lines: JournalLine[] = [];
   const city = createCity({ seed, district: nodes, journal: (line) => lines.push(line) });
@@ -46,17 +45,20 @@ const begin = async (seed: number, nodes: number) => {
 
 const SEEDS = [1, 2, 3];
 
-/** What both nodes say when a leader lacks what `node` has committed. */
+/**
+ * Returns matchers for the reports of both nodes when the leader lacks entries that `node` has
+ * committed.
+ */
 const lost = (leader: string, node: string, index: number) =>
   [leader, node]
     .sort()
     .map((one) =>
       expect.stringContaining(
-        `${one}: ${leader} it leads without entries up to ${index}, which ${node} knows`,
+        `${one}: ${leader} the leader lacks entries up to index ${index} that ${node} has committed`,
       ),
     );
 
-/** The leader commits more and more. */
+/** Asserts that the leader keeps committing entries. */
 const expectProgress = async (city: City): Promise<void> => {
   const leader = leaderOf(city) as string;
   const before = commitOf(city, leader);
@@ -64,33 +66,39 @@ const expectProgress = async (city: City): Promise<void> => {
   expect(commitOf(city, leader)).toBeGreaterThan(before);
 };
 
-test.each(SEEDS)('the only voter returns with an old store: seed %d', async (seed) => {
-  const { city, reports } = await begin(seed, 2);
-  city.kill('n1');
-  await runOn(city, 5_000);
-  const last = commitOf(city, 'n2');
-  putBack(city, 'n1', 4);
-  expect(reports()).toEqual([]);
-  city.restart('n1');
-  await runOn(city, 10_000);
-  expect(reports().sort()).toEqual(lost('n1', 'n2', last));
-  await expectProgress(city);
-});
+test.each(SEEDS)(
+  'lost entries are reported when the only voter restarts with an old store: seed %d',
+  async (seed) => {
+    const { city, reports } = await begin(seed, 2);
+    city.kill('n1');
+    await runOn(city, 5_000);
+    const last = commitOf(city, 'n2');
+    putBack(city, 'n1', 4);
+    expect(reports()).toEqual([]);
+    city.restart('n1');
+    await runOn(city, 10_000);
+    expect(reports().sort()).toEqual(lost('n1', 'n2', last));
+    await expectProgress(city);
+  },
+);
 
-test.each(SEEDS)('a majority returns with old stores: seed %d', async (seed) => {
-  const { city, reports } = await begin(seed, 3);
-  const [cutOff, ...others] = city.ids as [string, string, string];
-  const last = commitOf(city, cutOff);
-  city.partition([[cutOff]]);
-  for (const id of others) city.kill(id);
-  await runOn(city, 100);
-  for (const id of others) putBack(city, id, 5);
-  for (const id of others) city.restart(id);
-  await runOn(city, 5_000);
-  expect(reports()).toEqual([]);
-  const leader = leaderOf(city) as string;
-  city.heal();
-  await runOn(city, 5_000);
-  expect(reports().sort()).toEqual(lost(leader, cutOff, last));
-  await expectProgress(city);
-});
+test.each(SEEDS)(
+  'lost entries are reported when a majority restarts with old stores: seed %d',
+  async (seed) => {
+    const { city, reports } = await begin(seed, 3);
+    const [cutOff, ...others] = city.ids as [string, string, string];
+    const last = commitOf(city, cutOff);
+    city.partition([[cutOff]]);
+    for (const id of others) city.kill(id);
+    await runOn(city, 100);
+    for (const id of others) putBack(city, id, 5);
+    for (const id of others) city.restart(id);
+    await runOn(city, 5_000);
+    expect(reports()).toEqual([]);
+    const leader = leaderOf(city) as string;
+    city.heal();
+    await runOn(city, 5_000);
+    expect(reports().sort()).toEqual(lost(leader, cutOff, last));
+    await expectProgress(city);
+  },
+);

@@ -1,4 +1,6 @@
-/** Generates tests of a turnstile, a machine small enough to know what must come out. */
+/**
+ * Tests the test generator on a turnstile, a machine so small that the expected output is obvious.
+ */
 import { describe, expect, test } from 'vitest';
 import { assign, createMachine, setup } from 'xstate';
 import { generatePaths } from '../../../simulation/test-generator/generate.ts';
@@ -40,7 +42,7 @@ const { suite, coverage } = generatePaths('turnstile', turnstile, eventDomain);
 const tables = Object.fromEntries(suite.situations.map(({ given, table }) => [given, table]));
 
 describe('generated tests', () => {
-  test('cover every state and transition, and both answers of every guard', () => {
+  test('cover every state, every transition and both outcomes of every guard', () => {
     expect(coverage.uncovered).toEqual([]);
     expect(tables['a turnstile; coin × 2']).toBe(`
   in locked
@@ -48,7 +50,7 @@ describe('generated tests', () => {
 `);
   });
 
-  test('show the start, and a row for each event even if nothing changes', () => {
+  test('show the initial state, and have a row for each event even if nothing changes', () => {
     expect(tables['a turnstile']).toBe(`
   starts in locked; paid = 0
   push → stays
@@ -56,7 +58,7 @@ describe('generated tests', () => {
 `);
   });
 
-  test('let time pass until a delay is over', () => {
+  test('advance time until a delay expires', () => {
     expect(tables['a turnstile; coin × 2; push']).toContain(
       '\n  wait → locked; no patience of open\n',
     );
@@ -70,24 +72,26 @@ describe('generated tests', () => {
     expect(holds(other)).toBeLessThan(suite.situations.length);
   });
 
-  test('are the same every time', () => {
+  test('are deterministic', () => {
     expect(generatePaths('turnstile', turnstile, eventDomain).suite).toEqual(suite);
   });
 });
 
-describe('what generated tests do not cover', () => {
+describe('an element that the generated tests do not cover', () => {
   const poor = { ...eventDomain, events: [] };
 
-  test('is listed, and known to be unreachable by the events that were tried', () => {
+  test('is listed, and is proven unreachable with the given events', () => {
     const { coverage: little } = generatePaths('turnstile', turnstile, poor);
     expect(little.isExhausted).toBe(true);
     expect(little.uncovered.map(({ name }) => name)).toContain('open');
   });
 
-  test('may have a reason, which is reported as needless once it is covered after all', () => {
-    const unreachable = { open: 'nobody has coins' };
+  test('may have a reason, which is reported as unnecessary once the element is covered', () => {
+    const unreachable = { open: 'no coins are inserted' };
     const { coverage: told } = generatePaths('turnstile', turnstile, { ...poor, unreachable });
-    expect(told.uncovered.find(({ name }) => name === 'open')?.reason).toBe('nobody has coins');
+    expect(told.uncovered.find(({ name }) => name === 'open')?.reason).toBe(
+      'no coins are inserted',
+    );
     const { coverage: full } = generatePaths('turnstile', turnstile, {
       ...eventDomain,
       unreachable,
@@ -96,13 +100,13 @@ describe('what generated tests do not cover', () => {
   });
 });
 
-test('no step follows one that throws', () => {
+test('exploration does not continue after a step that throws', () => {
   const fragile = createMachine({
     on: {
       push: {
         actions: () => {},
         guard: () => {
-          throw new Error('it broke');
+          throw new Error('guard failed');
         },
       },
     },
@@ -111,7 +115,7 @@ test('no step follows one that throws', () => {
   expect(made.coverage.moments).toBe(2);
 });
 
-test('a test file makes a constant of a long value that it needs twice', () => {
+test('a generated test file extracts a long, repeated value into a constant', () => {
   const timing = Object.fromEntries(Array.from({ length: 20 }, (_, k) => [`field${k}`, k]));
   const words = { starts: { a: { timing }, b: { timing } }, events: {} };
   const text = sourceOf(

@@ -1,4 +1,7 @@
-/** Shows when vehicles count as arrived at their stop lines, as if nothing had held them up. */
+/**
+ * Tests the free-flow arrival time: the time at which a vehicle would reach its stop line if it
+ * were not delayed.
+ */
 import { expect, test } from 'vitest';
 import { Arrivals } from '../../../simulation/traffic/arrivals-on-green.ts';
 
@@ -16,7 +19,7 @@ const seen = (...moments: readonly (readonly ReturnType<typeof at>[])[]) => {
   return watch.all.map(({ intersection, atS }) => `${intersection} ${atS}`);
 };
 
-test('a vehicle arrives by the speed limit from where it was detected, whatever holds it up after that', () => {
+test('the arrival time follows from the detection point and the speed limit, regardless of later delays', () => {
   const queued = [at('a', 'x1', 180), at('a', 'x1', 110), at('a', 'x1', 108), at('a', 'x1', 2)];
   expect(seen(...queued.map((one) => [one]))).toEqual(['x1 13']);
 });
@@ -25,7 +28,7 @@ test('a vehicle that starts near the stop line is detected there', () => {
   expect(seen([at('a', 'x1', 30)])).toEqual(['x1 4']);
 });
 
-test('a vehicle arrives once at each intersection, and again after it was elsewhere', () => {
+test('a vehicle arrives once per intersection, and again if it returns from another intersection', () => {
   const way = [at('a', 'x1', 50), at('a', 'x2', 300), at('a', 'x2', 100), at('a', 'x1', 100)];
   expect(seen(...way.map((one) => [one]))).toEqual(['x1 6', 'x2 13', 'x1 14']);
 });

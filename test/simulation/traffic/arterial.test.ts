@@ -1,4 +1,4 @@
-/** Proves that the shipped district is sound, and that its plan is a green wave. */
+/** Tests that the bundled arterial district is consistent and that its plan is a green wave. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
@@ -10,8 +10,8 @@ const district = readDistrict(
 );
 
 /**
- * Where a movement enters and leaves the junction, clockwise: arms N, E, S, W, each with its entry
- * and exit.
+ * Returns the points at which a movement enters and leaves the junction. Points are numbered
+ * clockwise over the arms N, E, S and W, each with an entry and an exit.
  */
 const chord = (from: string, to: string): [number, number] => {
   const arm = (name: string) => 'NESW'.indexOf(name.at(-1) ?? '');
@@ -26,7 +26,7 @@ const cross = (a: [number, number], b: [number, number]): boolean => {
 };
 
 describe('the arterial', () => {
-  test('has six intersections in a row, served by six nodes, linked both ways', () => {
+  test('has six intersections in a row, controlled by six nodes and linked in both directions', () => {
     expect(district.intersections.map(({ id, node }) => `${id} ${node}`)).toEqual(
       [1, 2, 3, 4, 5, 6].map((k) => `a${k} n${k}`),
     );
@@ -40,7 +40,7 @@ describe('the arterial', () => {
     }
   });
 
-  test('lists as conflicts exactly the groups whose movements cross', () => {
+  test('lists exactly the signal groups whose movements cross as conflicts', () => {
     for (const { groups, conflicts } of district.intersections) {
       const ways = groups.map(({ id, kind, movements = [] }) => ({ id, kind, movements }));
       const expected = ways.flatMap((a, k) =>
@@ -62,7 +62,7 @@ describe('the arterial', () => {
     }
   });
 
-  test('lights no two conflicting groups together, and every group in some stage', () => {
+  test('has no stage with conflicting greens, and serves every signal group in some stage', () => {
     for (const intersection of district.intersections) {
       const table = conflictsOf(intersection);
       for (const stage of intersection.stages) {

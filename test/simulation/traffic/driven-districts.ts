@@ -13,7 +13,7 @@ import { type FixedLamps, fixedLamps } from './fixed-lamps.ts';
 export const shipped = (name: 'arterial' | 'shared'): District =>
   readDistrict(fileURLToPath(new URL(`../../../districts/${name}.json`, import.meta.url)));
 
-/** A street from west to east through so many intersections, without side streets. */
+/** Creates a west-to-east street through `count` intersections, without side streets. */
 export const street = (count: number, lengthM = 150): District => {
   const places = Array.from({ length: count }, (_, k) => k);
   return {
@@ -52,13 +52,13 @@ export interface Driven {
   readonly model: QueueModel;
   readonly lamps: ReadonlyMap<string, FixedLamps>;
   /**
-   * Runs so many seconds, and calls `each` after every one with the vehicles that passed a stop
-   * line.
+   * Runs the model for `seconds`. After each second, calls `each` with the vehicles that passed a
+   * stop line.
    */
   run(seconds: number, each?: (passings: readonly Passing[]) => void): void;
 }
 
-/** Runs traffic on a district with fixed-time lamps, for up to two hours. */
+/** Sets up a queue model of a district with fixed-time lamps, which can run for up to two hours. */
 export const driven = ({ district, seed = 1, perHour, greenMs = 12_000 }: Drive): Driven => {
   const model = modelOf({ district, seed, ...(perHour !== undefined && { perHour }) });
   const [plan] = district.plans;

@@ -1,6 +1,6 @@
 /**
- * Fixed-time lamps for tests of the queue model, with amber and red clearance. A test can look up
- * what they showed at any instant.
+ * Fixed-time lamps with amber and red clearance, for tests of the queue model. A test can look up
+ * the lamp states at any time.
  */
 
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -8,7 +8,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 
 export interface FixedLamps {
-  /** The lamps and the instants from which they are shown, from 0 on. */
+  /** The lamp states, each with the time from which it is shown. They cover all times from 0. */
   readonly changes: readonly { readonly atMs: number; readonly lamps: Lamps }[];
   at(atMs: number): Lamps;
 }
@@ -17,7 +17,8 @@ const AMBER_MS = 3000;
 const CLEAR_MS = 1000;
 
 /**
- * The stages of a plan or of the intersection's program, or each for `greenMs` if there is neither.
+ * Creates lamps that cycle through the stages. Green times come from the plan, otherwise from the
+ * intersection's program, otherwise from `greenMs`.
  */
 export const fixedLamps = (
   intersection: Intersection,

@@ -1,4 +1,7 @@
-/** Shows which waits at red are counted, and who waits in line for longer than one red. */
+/**
+ * Tests which waits at red are measured, and which road users count as waiting through more than
+ * one red.
+ */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { type Approaching, LongestRed } from '../../../simulation/traffic/longest-red.ts';
@@ -11,14 +14,14 @@ const at = (who: string, stands = true, group = 'a'): Approaching => ({
   stands,
 });
 
-/** Takes these road users for so many seconds under this lamp of group `a`. */
+/** Observes the road users for `seconds` while signal group `a` shows `lamp`. */
 const pass = (reds: LongestRed, seconds: number, lamp: Lamp, ...present: Approaching[]) => {
   for (let second = 0; second < seconds; second += 1) {
     reds.observe(present, () => ({ a: lamp, b: 'red' }), 1);
   }
 };
 
-test('the longest red is the longest time without green while somebody stands there', () => {
+test('the longest red is the longest time without green while a road user is waiting', () => {
   const reds = new LongestRed();
   pass(reds, 30, 'red');
   pass(reds, 10, 'red', at('one'));
@@ -31,7 +34,7 @@ test('the longest red is the longest time without green while somebody stands th
   expect(reds).toMatchObject({ longestS: 16, place: 'x b' });
 });
 
-test('whoever stands at a second red of the same signal waits in line, and counts once', () => {
+test('a road user who stops at a second red of the same signal counts as waiting in line, once', () => {
   const reds = new LongestRed();
   const queue = [at('first'), at('last')] as const;
   pass(reds, 20, 'red', ...queue);
@@ -44,7 +47,7 @@ test('whoever stands at a second red of the same signal waits in line, and count
   expect(reds).toMatchObject({ inLine: 1, longestInLineS: 80, longestS: 20 });
 });
 
-test('a way past the same signal later is another wait', () => {
+test('a later trip past the same signal counts as a separate wait', () => {
   const reds = new LongestRed();
   pass(reds, 20, 'red', at('bus'));
   pass(reds, 20, 'green');
@@ -52,7 +55,7 @@ test('a way past the same signal later is another wait', () => {
   expect(reds).toMatchObject({ inLine: 0, longestInLineS: 0 });
 });
 
-test('people wait at each crossing anew, and all their waits add up', () => {
+test('a pedestrian’s wait restarts at each crossing, and all waits add up to the total', () => {
   const waits = new PeopleWaits();
   const person = { person: 'p', intersection: 'x' };
   for (let second = 0; second < 30; second += 1) {

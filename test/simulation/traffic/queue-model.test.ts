@@ -1,7 +1,6 @@
 /**
- * Shows that the queue model loses no vehicle, that none passes a red, and that queues have the
- * right length.
- *
+ * Tests that the queue model loses no vehicles, that no vehicle runs a red light, and that queues
+ * have the correct length.
  * @module-tag long
  */
 import fc from 'fast-check';
@@ -19,7 +18,7 @@ const anyDrive = fc.record({
   greenMs: fc.integer({ min: 4000, max: 30_000 }),
 });
 
-test('no vehicle is lost or doubled, however much traffic there is', () => {
+test('no vehicle is lost or duplicated at any traffic volume', () => {
   fc.assert(
     fc.property(anyDrive, (drive) => {
       const { model, run } = driven(drive);
@@ -37,7 +36,7 @@ test('no vehicle is lost or doubled, however much traffic there is', () => {
   );
 });
 
-test('no vehicle passes a red, nor a permissive green while priority traffic approaches', () => {
+test('no vehicle passes a red, or a permissive green while priority traffic approaches', () => {
   fc.assert(
     fc.property(anyDrive, (drive) => {
       const { model, lamps, run } = driven(drive);
@@ -78,7 +77,7 @@ test('vehicles keep their distance, and drive forwards within the speed limit', 
   );
 });
 
-test('the same seed, demand and lamps give the same traffic, and another seed gives other traffic', () => {
+test('the same seed, demand and lamps produce the same traffic, and another seed produces different traffic', () => {
   const places = (seed: number) => {
     const { model, run } = driven({ district: shipped('arterial'), seed });
     run(300);
@@ -88,17 +87,17 @@ test('the same seed, demand and lamps give the same traffic, and another seed gi
   expect(places(5)).not.toBe(places(6));
 });
 
-test('as many vehicles arrive as are asked for, from that moment on', () => {
+test('vehicles arrive at the requested rate as soon as the demand is set', () => {
   const model = modelOf({ district: shipped('arterial'), perHour: 0 });
   for (let second = 0; second < 600; second += 1) model.step();
   expect(model.figures().came).toBe(0);
   model.demand(3600);
   for (let second = 0; second < 3600; second += 1) model.step();
-  // Four standard deviations of a Poisson process.
+  // The tolerance is four standard deviations of a Poisson process.
   expect(Math.abs(model.figures().came - 3600)).toBeLessThan(4 * Math.sqrt(3600));
 });
 
-test('a queue releases a vehicle every two seconds, the first after two seconds', () => {
+test('a queue discharges one vehicle every two seconds, starting two seconds after the green', () => {
   const model = modelOf({ district: street(1), perHour: 20_000 });
   for (let second = 0; second < 120; second += 1) model.step();
   const startMs = model.nowMs;
@@ -109,7 +108,7 @@ test('a queue releases a vehicle every two seconds, the first after two seconds'
   expect(passings.length).toBe(19);
 });
 
-test('vehicles without room ahead stop, back across intersections, and go on when there is room', () => {
+test('a queue spills back across intersections, and discharges when there is room again', () => {
   const model = modelOf({ district: street(2), perHour: 20_000 });
   const link = model.roads.all.find(({ from, to }) => from === 'x0' && to === 'x1');
   const lane = link?.lanes[0];
@@ -129,7 +128,7 @@ test('vehicles without room ahead stop, back across intersections, and go on whe
   expect(groups.filter((id) => id === 'x0').length).toBeGreaterThan(35);
 });
 
-test('vehicles that yield leave the others a gap', () => {
+test('yielding vehicles wait for a gap in the priority traffic', () => {
   const { model, lamps, run } = driven({ district: shipped('arterial'), seed: 3 });
   const passings: Passing[] = [];
   run(3600, (some) => passings.push(...some));
@@ -144,7 +143,7 @@ test('vehicles that yield leave the others a gap', () => {
   expect(model.figures().left).toBeGreaterThan(1000);
 });
 
-test('where lamps flash red or are dark, vehicles pass one after the other', () => {
+test('vehicles pass one at a time where the lamps flash red or are dark', () => {
   const district = shipped('shared');
   const model = modelOf({ district, perHour: 4000 });
   const [market] = district.intersections;
@@ -162,16 +161,16 @@ test('where lamps flash red or are dark, vehicles pass one after the other', () 
   expect(Math.min(...gaps)).toBeGreaterThanOrEqual(2500);
 });
 
-test('no vehicle drives before the first report of the lamps', () => {
+test('no vehicle passes a stop line before the first lamp report', () => {
   const model = modelOf({ district: shipped('arterial') });
   for (let second = 0; second < 200; second += 1) expect(model.step()).toEqual([]);
 });
 
 test.each([
-  ['the shipped arterial', shipped('arterial')],
-  ['the shared crossing', shipped('shared')],
-  ['a town', town(16)],
-])('ordinary traffic flows on %s, and vehicles that enter leave again', (_, district) => {
+  ['the bundled arterial', shipped('arterial')],
+  ['the shared intersection', shipped('shared')],
+  ['a generated district', town(16)],
+])('normal traffic flows through %s without gridlock', (_, district) => {
   const { model, run } = driven({ district });
   expect(model.perHour).toBeGreaterThan(500);
   run(3600);

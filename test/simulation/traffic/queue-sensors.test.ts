@@ -1,7 +1,4 @@
-/**
- * Shows that the sensors of the queue model send valid readings, and that these agree with the
- * traffic.
- */
+/** Tests that the sensors of the queue model produce valid readings that agree with the traffic. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import {
@@ -16,7 +13,7 @@ import { driven, shipped } from './driven-districts.ts';
 const district = shipped('arterial');
 const isRead = Compile(readSchema);
 
-/** The readings of all intersections in each of so many seconds. */
+/** Runs the model for `seconds` and returns the readings of all intersections for each second. */
 const readings = (sensing: Sensing, seconds: number) => {
   const { model, run } = driven({ district, perHour: 3000 });
   const sensors = new QueueSensors(model, sensing);
@@ -29,7 +26,7 @@ const readings = (sensing: Sensing, seconds: number) => {
   return { model, said, passed };
 };
 
-test.each(SENSING)('readings of %s match the schema, for every intersection', (sensing) => {
+test.each(SENSING)('readings of %s match the schema at every intersection', (sensing) => {
   const { said } = readings(sensing, 60);
   for (const reads of said) {
     expect([...reads.keys()].sort()).toEqual(district.intersections.map(({ id }) => id).sort());
@@ -48,7 +45,7 @@ test('loops at the stop lines count each passing vehicle once', () => {
   expect(counts.reduce((sum, count) => sum + count, 0)).toBe(passed);
 });
 
-test('a vehicle that comes onto a loop leaves it, and each that passes has done both', () => {
+test('on and off edges of each loop alternate, and each passing vehicle causes both', () => {
   const { said, passed } = readings('loops', 300);
   const on = new Map<string, number>();
   let left = 0;
@@ -62,12 +59,12 @@ test('a vehicle that comes onto a loop leaves it, and each that passes has done 
     }
   }
   expect([...on.values()].every((count) => count === 0 || count === 1)).toBe(true);
-  // Some have their front over the line, and their rear still on the loop.
+  // Some vehicles have crossed the stop line while their rear is still on the loop.
   expect(passed - left).toBeGreaterThanOrEqual(0);
   expect(passed - left).toBeLessThan(10);
 });
 
-test('lanes and vehicles report the same vehicles, those within 200 m', () => {
+test('lane and vehicle readings report the same vehicles, all within 200 m', () => {
   const count = (sensing: Sensing) => {
     const last = readings(sensing, 150).said.at(-1) ?? new Map<string, Read>();
     return [...last].map(([id, { readings: all }]) => [

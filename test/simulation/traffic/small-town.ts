@@ -1,6 +1,6 @@
 /**
- * Makes a scenario with SUMO's own netconvert: a crossing of four streets with one traffic light,
- * and an hour of traffic.
+ * Builds a scenario with SUMO's netconvert: a four-arm junction with one traffic light, and one
+ * hour of traffic.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,10 +11,10 @@ import { findSumo, hasSumo } from '../../../integrations/sumo/program.ts';
 
 export const isInstalled = hasSumo('sumo', process.env) && hasSumo('netconvert', process.env);
 
-/** Prints what a run without SUMO did not test. */
+/** Warns that the named tests are skipped if SUMO is not installed. */
 export const tellSumoLeftOut = (what: string): void => {
   if (!isInstalled) {
-    console.warn(`left out, because SUMO is not here (Debian: apt-get install sumo): ${what}`);
+    console.warn(`skipped because SUMO is not installed (Debian: apt-get install sumo): ${what}`);
   }
 };
 
@@ -49,7 +49,10 @@ export interface SmallTown {
   readonly config: string;
 }
 
-/** Writes the scenario to a folder of its own, which is removed after the tests of the file. */
+/**
+ * Writes the scenario to a temporary directory, which is removed after the tests of the calling
+ * file.
+ */
 export const makeSmallTown = (): SmallTown => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-town-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -74,7 +77,7 @@ export const makeSmallTown = (): SmallTown => {
   return { folder, config };
 };
 
-/** Whether a process exists. */
+/** True if a process with this id exists. */
 export const lives = (pid: number): boolean => {
   try {
     process.kill(pid, 0);

@@ -1,4 +1,6 @@
-/** The generated tests are up to date, and cover the whole chart of every machine. */
+/**
+ * Checks that the generated tests are up to date and cover the whole statechart of every machine.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -19,12 +21,12 @@ describe.each(allMachines)('the machine $name', (subject) => {
     expect(read(`${FOLDER}/${subject.name}.test.ts`) === text).toBe(true);
   });
 
-  test('has every state, transition and guard outcome covered, or a reason why not', () => {
+  test('has every state, transition and guard outcome covered or explained as unreachable', () => {
     expect(coverage.uncovered.filter(({ reason }) => reason === undefined)).toEqual([]);
     expect(coverage.needless).toEqual([]);
   });
 
-  test("has the same coverage in the page's data", () => {
+  test('has the same coverage in the data file of the web UI', () => {
     const told = JSON.parse(read('visualizer/views/statecharts/coverage.json')) as {
       machine: string;
     }[];
@@ -37,7 +39,7 @@ describe.each(allMachines)('the machine $name', (subject) => {
   });
 });
 
-test('the page about generated tests shows a table that exists', () => {
+test('the example table in docs/testing.md is taken from a generated test', () => {
   const [, shown = 'nothing'] = /```ts\n([\s\S]*?)```/.exec(read('docs/testing.md')) ?? [];
   expect(read(`${FOLDER}/lease.test.ts`)).toContain(shown);
 });
