@@ -1,5 +1,5 @@
-# Greenwave for containers. compose.yaml runs a lamp driver and a node with it. Build it in a folder
-# that holds this file and the tarball that `npm pack` makes in a clone.
+# Container image for Greenwave. compose.yaml uses the image to run a lamp driver and a node.
+# The build directory must contain this file and the tarball created by `npm pack` in a clone.
 FROM node:22-slim
 COPY greenwave-*.tgz /tmp/
 RUN npm install -g /tmp/greenwave-*.tgz && rm /tmp/greenwave-*.tgz \

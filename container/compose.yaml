@@ -1,5 +1,5 @@
-# A lamp driver and a node of the intersection x1. /etc/greenwave holds town.json and town.key, which
-# belongs to user 1000 of the image.
+# Runs the lamp driver and the node of intersection x1. /etc/greenwave must contain town.json and
+# town.key. The key file must be owned by user 1000, which the containers run as.
 services:
   lamps:
     build: .
@@ -7,9 +7,9 @@ services:
       lamps /etc/greenwave/town.json x1 --driver files:/var/lib/greenwave/bulbs
       --latch /var/lib/greenwave/latch --crashes /var/lib/greenwave/crashes
       --key-file /etc/greenwave/town.key --json
-    # The driver ends every green before it ends itself. Without this line, and with `docker stop`
-    # without `--time`, Docker kills it after ten seconds and leaves greens lit. It has to be longer
-    # than the longest minimum green, amber and red clearance of a signal group together.
+    # The lamp driver ends all greens before it exits. The grace period must exceed the longest sum
+    # of minimum green, amber and red clearance of any signal group. Without this setting (or
+    # `docker stop --time`), Docker kills the driver after ten seconds, which can leave greens lit.
     stop_grace_period: 60s
     restart: always
     network_mode: none
@@ -24,11 +24,11 @@ services:
       --data /var/lib/greenwave/store-x1 --crashes /var/lib/greenwave/crashes --lamps own --json
     stop_grace_period: 15s
     restart: always
-    # Docker's own networks forward no multicast.
+    # Docker's bridge networks do not forward multicast to other hosts.
     network_mode: host
     volumes: *volumes
 volumes:
-  # Lamp driver and node find each other's sockets here.
+  # Holds the Unix sockets that connect the node to the lamp driver.
   run:
-  # Bulbs, latches, crash reports and the node's store.
+  # Holds the bulb files, latch files, crash reports and the node's store.
   state:

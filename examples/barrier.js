@@ -1,6 +1,6 @@
 /**
- * A barrier at a car park, as an example of `greenwave generate`: it opens for who has paid, waits
- * for the car, and closes by itself.
+ * Example machine for `greenwave generate`: a car park barrier. The barrier opens after payment,
+ * and closes when the car has passed or after a timeout.
  */
 import { assign, emit, setup } from 'xstate';
 
@@ -34,7 +34,7 @@ export const barrierMachine = setup({
   },
 });
 
-/** What it is tried with; without this, with the bare types of the events that it hears. */
+/** Inputs and events for the test generator. By default, it sends events without payloads. */
 export const alphabets = {
   barrierMachine: {
     starts: { 'a barrier': { price: 200 } },

@@ -1,9 +1,10 @@
 /**
- * `docs/alarms.md` explains every message by which a node, a lamp driver or `greenwave status` reports
- * trouble, and `docs/operations.md` gives commands, ports and services as they are.
+ * Checks that `docs/alarms.md` documents every error and warning message of nodes, lamp drivers and
+ * `greenwave status`, and that the commands, ports and unit settings in `docs/operations.md` match
+ * the code.
  *
- * The messages are read from the code. Rejected: a register of numbered alarms, which somebody has to
- * maintain, and which nobody can read on the street.
+ * The messages are extracted from the source code. A registry of numbered alarms would need manual
+ * maintenance, and a number means nothing to a technician on site.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,104 +17,137 @@ import { commands } from '../cli/all-commands.ts';
 import { ROOT, readFolder, type Source } from '../source-text.ts';
 import { argumentsAt, textsIn } from './sayings.ts';
 
-const manual = readFileSync(join(ROOT, 'docs/operations.md'), 'utf8');
-const alarms = readFileSync(join(ROOT, 'docs/alarms.md'), 'utf8');
+const operationsPage = readFileSync(join(ROOT, 'docs/operations.md'), 'utf8');
+const alarmsPage = readFileSync(join(ROOT, 'docs/alarms.md'), 'utf8');
 const units = ['lamps', 'node'].map((name) =>
   readFileSync(join(ROOT, `systemd/greenwave-${name}@.service`), 'utf8'),
 );
-const said = alarms.replace(/\s+/g, ' ');
+const unwrappedAlarmsPage = alarmsPage.replace(/\s+/g, ' ');
 
-/** Files of commands whose messages also reach those who run nodes and lamp drivers. */
-const OF_COMMANDS = [
+/** CLI files whose messages must also be documented in `docs/alarms.md`. */
+const INCLUDED_CLI_FILES = [
   'cli/output/journal-text.ts',
   'cli/commands/status.ts',
   'cli/output/status-text.ts',
 ];
-/** Folders whose messages come from commands, not from nodes or lamp drivers. */
-const COMMAND_FOLDERS = ['runtime/operator/', 'runtime/http/'];
+/** Directories whose messages come from CLI commands, not from nodes or lamp drivers. */
+const EXCLUDED_DIRECTORIES = ['runtime/operator/', 'runtime/http/'];
 const sources = [
   ...['actors', 'machines', 'transport', 'cabinet', 'runtime']
     .flatMap(readFolder)
-    .filter(({ path }) => !COMMAND_FOLDERS.some((folder) => path.startsWith(folder))),
-  ...readFolder('cli').filter(({ path }) => OF_COMMANDS.includes(path)),
+    .filter(({ path }) => !EXCLUDED_DIRECTORIES.some((directory) => path.startsWith(directory))),
+  ...readFolder('cli').filter(({ path }) => INCLUDED_CLI_FILES.includes(path)),
 ];
 
-/** Calls by which somebody is told, reasons that are given, and what is put into words for people. */
-const TELLING =
-  /#?\b(?:logError|trouble|troubled|tell|report|latchTo|drop|refuse|refused|fail|lose|miss|end)\(|\bpc\.(?:yellow|red)\(/g;
-const REASONS =
-  /(?<!['.])\b(?:reason|refused|detail)(?::| =)(?: \(\) =>)?(?=\s)|\breturn(?= [`'])/g;
-/** Files whose returned texts are reasons. */
-const GIVING_REASONS =
+/** Names of the functions and methods whose arguments are error or warning messages. */
+const REPORTING_FUNCTIONS = [
+  'discardSequences',
+  'disconnect',
+  'drop',
+  'end',
+  'enterLatch',
+  'fail',
+  'latchTo',
+  'log',
+  'logError',
+  'lose',
+  'markLost',
+  'miss',
+  'onError',
+  'onFatalError',
+  'onRejected',
+  'onStatusChange',
+  'pc\\.red',
+  'pc\\.yellow',
+  'refuse',
+  'refused',
+  'report',
+  'reportError',
+  'reportLoss',
+  'reportOnce',
+  'safeReport',
+  'tell',
+  'trouble',
+  'troubled',
+];
+const REPORTING_CALL = new RegExp(`\\b(?:${REPORTING_FUNCTIONS.join('|')})\\(`, 'g');
+/** Matches the start of a reason: an assignment, a property or a returned string literal. */
+const REASON_START =
+  /(?<!['.])\b(?:(?:reason|refused)(?::| =)|detail = \(\) =>)(?=\s)|\breturn(?= [`'])/g;
+/** Files in which every returned string literal is a reason. */
+const FILES_RETURNING_REASONS =
   /^(cabinet\/(driver|check-sequence|command-fence|connected-client|inputs)|machines\/membership\/suspicion)\.ts$/;
 
-const complaintsOf = ({ path, code }: Source): string[] => {
-  const told = [...code.matchAll(TELLING)].map(({ index, 0: { length } }) =>
+const extractMessages = ({ path, code }: Source): string[] => {
+  const callArguments = [...code.matchAll(REPORTING_CALL)].map(({ index, 0: { length } }) =>
     argumentsAt(code, index + length),
   );
-  const reasons = [...code.matchAll(REASONS)]
-    .filter(([word]) => word !== 'return' || GIVING_REASONS.test(path))
+  const reasons = [...code.matchAll(REASON_START)]
+    .filter(([match]) => match !== 'return' || FILES_RETURNING_REASONS.test(path))
     .map(({ index, 0: { length } }) => code.slice(index + length).split(/[;,{]\n/)[0] ?? '');
-  const texts = [...told, ...reasons].flatMap(textsIn);
-  // One word is a key or a name, and no complaint.
+  const texts = [...callArguments, ...reasons].flatMap(textsIn);
+  // A string without a space is a key or a name, not a message.
   return [...new Set(texts.filter((text) => /\S \S/.test(text)))];
 };
 
-const complaints = sources.flatMap((source) =>
-  complaintsOf(source).map((text) => ({ path: source.path, text })),
+const messages = sources.flatMap((source) =>
+  extractMessages(source).map((text) => ({ path: source.path, text })),
 );
 
-describe('every complaint', () => {
-  test('is found in the code', () => {
-    expect(complaints.length).toBeGreaterThan(60);
-    for (const part of ['fail-safe: …', 'latched to flashing: …; …', 'is lost (…)']) {
+describe('error and warning messages', () => {
+  test('are extracted from the source code', () => {
+    expect(messages.length).toBeGreaterThan(100);
+    for (const part of ['fail-safe: …', 'latched to flashing: …; …', 'failed (…); retrying']) {
       expect(
-        complaints.some(({ text }) => text.includes(part)),
+        messages.some(({ text }) => text.includes(part)),
         part,
       ).toBe(true);
     }
   });
 
-  test.each(complaints)('is explained: $text ($path)', ({ text }) => {
-    expect(said).toContain(text.trim().replace(/\s+/g, ' '));
+  test.each(messages)('docs/alarms.md quotes $text ($path)', ({ text }) => {
+    expect(unwrappedAlarmsPage).toContain(text.trim().replace(/\s+/g, ' '));
+  });
+
+  test('docs/alarms.md quotes the warning about running without keys', () => {
+    expect(unwrappedAlarmsPage).toContain(INSECURE);
   });
 });
 
-describe('every refusal of a message', () => {
-  const unionOf = (path: string, name: string) => {
+describe('rejected network messages', () => {
+  const readUnionMembers = (path: string, namePattern: string) => {
     const { code = '' } = sources.find((source) => source.path === path) ?? {
       code: readFileSync(join(ROOT, path), 'utf8'),
     };
-    const [, union = ''] = new RegExp(`type ${name} =([^;]+);`).exec(code) ?? [];
+    const [, union = ''] = new RegExp(`type ${namePattern} =([^;]+);`).exec(code) ?? [];
     return textsIn(union);
   };
-  const kinds = [
-    ...unionOf('actors/wire/rejection-log.ts', 'RejectionReason'),
-    ...unionOf('protocol/cluster/codec.ts', 'Fault'),
+  const codes = [
+    ...readUnionMembers('actors/wire/rejection-log.ts', 'RejectionReason'),
+    ...readUnionMembers('protocol/cluster/codec.ts', '(?:Decode)?Fault'),
   ];
-  const rows = alarms.split('## Rejected messages')[1]?.split('\n## ')[0] ?? '';
+  const section = alarmsPage.split('## Rejected messages')[1]?.split('\n## ')[0] ?? '';
 
-  test('has a kind', () => {
-    expect(kinds.length).toBeGreaterThan(14);
+  test('the rejection codes are extracted from the source code', () => {
+    expect(codes.length).toBeGreaterThan(14);
   });
 
-  test.each(kinds)('of the kind %s is explained', (kind) => {
-    expect(rows).toContain(`\`${kind}\``);
+  test.each(codes)('docs/alarms.md lists the rejection code %s', (code) => {
+    expect(section).toContain(`\`${code}\``);
   });
 
-  test.each([...Object.values(sealFaultText), SEALED_TEXT])('that says "%s" is', (text) => {
-    expect(rows).toContain(`\`${text}\``);
-  });
+  test.each([...Object.values(sealFaultText), SEALED_TEXT])(
+    'docs/alarms.md quotes the authentication error "%s"',
+    (text) => {
+      expect(section).toContain(`\`${text}\``);
+    },
+  );
 });
 
-test('what warns of a district without keys is explained', () => {
-  expect(said).toContain(INSECURE);
-});
-
-describe('the manual', () => {
-  // As in a unit (ExecStart=greenwave …) and in running text, to the end of the span.
-  const lines = [
-    ...[manual, ...units]
+describe('docs/operations.md', () => {
+  // Matches command lines in the units (`ExecStart=greenwave …`), code blocks and code spans.
+  const commandLines = [
+    ...[operationsPage, ...units]
       .join('\n')
       .matchAll(/(?<!-u )\bgreenwave ((?!greenwave )[a-z]+(?:-[a-z]+)*)((?: [^\s`|#,;)]+)*)/g),
   ].map(([line, name = '', rest = '']) => ({
@@ -122,24 +156,24 @@ describe('the manual', () => {
     options: rest.match(/--[a-z-]+/g) ?? [],
   }));
 
-  test('gives command lines that the programs take', () => {
-    expect(lines.length).toBeGreaterThan(10);
-    for (const { line, name, options } of lines) {
-      const command = commands.find((one) => one.name() === name);
+  test('and the systemd units use only commands and options that exist', () => {
+    expect(commandLines.length).toBeGreaterThan(10);
+    for (const { line, name, options } of commandLines) {
+      const command = commands.find((candidate) => candidate.name() === name);
       expect(command, line).toBeDefined();
-      const known = command?.options.map(({ long }) => long);
-      for (const option of options) expect(known, line).toContain(option);
+      const knownOptions = command?.options.map(({ long }) => long);
+      for (const option of options) expect(knownOptions, line).toContain(option);
     }
   });
 
-  test('names the address and the ports that nodes use', () => {
+  test('states the default multicast address, the default ports and the protocol version', () => {
     const { address, port, tcpPort } = discoveryDefault;
-    expect(manual).toContain(`ip daddr ${address} udp dport ${port} accept`);
-    expect(manual).toContain(`tcp dport ${tcpPort}-${tcpPort + 9} accept`);
-    expect(manual).toContain(`version ${PROTOCOL_VERSION} alone`);
+    expect(operationsPage).toContain(`ip daddr ${address} udp dport ${port} accept`);
+    expect(operationsPage).toContain(`tcp dport ${tcpPort}-${tcpPort + 9} accept`);
+    expect(operationsPage).toContain(`version ${PROTOCOL_VERSION} alone`);
   });
 
-  test('explains what its units set for a reason that they cannot show', () => {
+  test('explains the systemd unit settings whose purpose is not obvious', () => {
     for (const setting of [
       'TMPDIR',
       '--data',
@@ -152,7 +186,7 @@ describe('the manual', () => {
       'SystemCallFilter',
       'SystemCallErrorNumber=EPERM',
     ]) {
-      expect(manual).toContain(setting);
+      expect(operationsPage).toContain(setting);
       expect(units.join()).toContain(setting);
     }
   });
