@@ -1,9 +1,9 @@
 /**
- * The page: chooses the source of journal lines and renders the shell. The address contains what is
- * shown, so that it can be shared.
+ * Entry point of the web UI: selects the source of journal lines and renders the shell. The URL
+ * encodes what is displayed, so that it can be shared.
  *
- * The page has no router and no state library beside signals. The map is a 2D canvas, because two
- * thousand lamps need no more.
+ * The web UI uses no router, and no state library other than Preact signals. The map is a 2D
+ * canvas, which is fast enough for two thousand lamps.
  */
 import { signal } from '@preact/signals';
 import { render } from 'preact';
@@ -15,7 +15,7 @@ import { ViewModel } from './view-model/view-model.ts';
 
 const model = signal<ViewModel | undefined>(undefined);
 
-/** Opens another source, and closes the one before. */
+/** Closes the current source and opens a new one. */
 const open = (source: Source, stillMs?: number): void => {
   model.value?.close();
   model.value = new ViewModel(source, { stillMs });

@@ -1,6 +1,6 @@
 /**
- * Actions: what the page may do to a district. A city in the page and a live district have the same
- * list, and each source says which of them it supports.
+ * The actions that the web UI can perform on a district. In-browser simulations and live districts
+ * share this list, and each source declares which actions it supports.
  */
 import { type Static, Type } from '../../protocol/schema.ts';
 
@@ -9,32 +9,37 @@ const node = { node: name };
 const ratio = Type.Number({ minimum: 0, maximum: 0.9 });
 
 export const actionTable = {
-  /** Ends the process as SIGKILL does. */
+  /** Terminates the node's process immediately, like SIGKILL. */
   kill: Type.Object(node),
   /** Starts a node that is down. */
   restart: Type.Object(node),
-  /** Asks a node to stop cleanly. */
+  /** Shuts a node down gracefully. */
   stop: Type.Object(node),
-  /** Suspends the process for a while, as SIGSTOP does. */
+  /** Suspends the node's process for `forS` seconds, like SIGSTOP. */
   stall: Type.Object({ ...node, forS: Type.Number({ minimum: 0.1, maximum: 60 }) }),
-  /** Only nodes of the same side reach each other. Nodes that are not named form one more side. */
+  /**
+   * Partitions the network so that only nodes on the same side can communicate. Unlisted nodes form
+   * an additional side.
+   */
   partition: Type.Object({ sides: Type.Array(Type.Array(name)) }),
   /** Drops all messages between two nodes, in both directions. */
   cut: Type.Object({ from: name, to: name }),
   /** Delays all messages between two nodes, in both directions. */
   slow: Type.Object({ from: name, to: name, byMs: Type.Number({ minimum: 1, maximum: 2000 }) }),
-  /** Ends a cut and a delay between two nodes. */
+  /** Restores the link between two nodes by removing any injected cut or delay. */
   mend: Type.Object({ from: name, to: name }),
-  /** Ends every cut, delay and partition. */
+  /** Removes all injected cuts, delays and partitions. */
   heal: Type.Object({}),
-  /** Loss and delay of every datagram. */
+  /** Sets the network conditions: the loss ratio and maximum latency for all datagrams. */
   weather: Type.Object({
     lossRatio: ratio,
     latencyMsMax: Type.Number({ minimum: 1, maximum: 2000 }),
   }),
-  /** The clock of the node's host gains so many microseconds a second. */
+  /** Sets the drift of the node's host clock, in microseconds per second. */
   drift: Type.Object({ ...node, ppm: Type.Number({ minimum: -5000, maximum: 5000 }) }),
-  /** Preemption: green along a route, at each intersection from when it is needed. */
+  /**
+   * Requests preemption along a route. Each intersection turns green when the vehicle is due there.
+   */
   preempt: Type.Object({
     route: Type.Array(Type.Object({ intersection: name, group: name }), {
       minItems: 1,
@@ -42,7 +47,7 @@ export const actionTable = {
     }),
     forS: Type.Number({ exclusiveMinimum: 0, maximum: 600 }),
   }),
-  /** The traffic demand, where traffic is simulated. In vehicles an hour. */
+  /** Sets the demand of the simulated traffic, in vehicles per hour. */
   demand: Type.Object({ perHour: Type.Number({ minimum: 0, maximum: 100_000 }) }),
 } as const;
 

@@ -1,7 +1,7 @@
 /**
- * The reducer of the journal model: how one journal line changes the view of the district. It
- * changes the maps of the view that it is given, and nothing else. `history.ts` keeps copies for
- * earlier instants.
+ * The reducer of the journal model: applies one journal line to the district view. It mutates the
+ * given view in place and has no other side effects. `history.ts` stores copies of the view for
+ * earlier points in time.
  */
 import { endOrders, giveOrder } from '../../machines/replicated-state/orders.ts';
 import { alarmsAfter } from '../../protocol/alarms.ts';
@@ -24,15 +24,15 @@ import { applyTraffic } from './traffic-view.ts';
 
 type LineOf<K extends JournalLine['kind']> = Extract<JournalLine, { kind: K }>;
 
-/** The period over which bytes a second are measured. In milliseconds. */
+/** Length of the window over which byte rates are measured. */
 const RATE_MS = 1000;
 
-/** Applies one line to the view. */
+/** Applies a journal line to the district view, mutating the view. */
 export const applyLine = (district: DistrictView, line: JournalLine): void => {
   district.t = Math.max(district.t, line.t);
   read(district, line);
   const note = noteOf(line);
-  // A line that arrives late counts from now on, so its note gets the present time.
+  // A line that arrives out of order takes effect now, so its note uses the view's current time.
   if (note) district.notes = withNote(district.notes, { ...note, t: district.t });
 };
 
@@ -75,12 +75,11 @@ const read = (district: DistrictView, line: JournalLine): void => {
   }
 };
 
-/** A process that writes to its journal is running. */
+/** Status of any node that writes a journal line: its process must be running. */
 const awake = { standing: 'up' } as const;
 
 /**
- * Changes the view of the node that a line is about. Lines of nodes outside the district are
- * ignored.
+ * Updates the view of the node that a journal line refers to. Ignores nodes outside the district.
  */
 const change = (
   district: DistrictView,
@@ -110,7 +109,7 @@ const counted = (
 ): Rate => {
   const lastedMs = line.t - sinceMs;
   if (lastedMs < RATE_MS) return { sinceMs, bytes: bytes + line.bytes, perSecond };
-  // The first period is not complete.
+  // The first measurement window is incomplete, so no rate is computed from it.
   const rate = sinceMs === 0 ? perSecond : (bytes * 1000) / lastedMs;
   return { sinceMs: line.t, bytes: line.bytes, perSecond: rate };
 };
@@ -124,7 +123,7 @@ const readFact = (district: DistrictView, line: LineOf<'fact'>, event: Fact): vo
         const joined = { peer, incarnation, sinceMs: t, suspected: undefined };
         return { view: new Map(view).set(peer, joined) };
       });
-      // A node's journal does not contain its own incarnation, but its peers' journals do.
+      // A node's incarnation appears only in the journals of its peers, not in its own.
       change(district, { node: event.peer }, () => ({ incarnation: event.peerIncarnation }));
       return;
     case 'membership.left':
@@ -149,7 +148,7 @@ const readFact = (district: DistrictView, line: LineOf<'fact'>, event: Fact): vo
       change(district, line, () => ({ group: event.group }));
       return;
     case 'election.advanced':
-      // A term that has just begun has no leader yet.
+      // A new term has no leader yet.
       change(district, line, ({ term, leader }) => ({
         term: event.term,
         leader: event.term > term ? undefined : leader,
@@ -157,7 +156,7 @@ const readFact = (district: DistrictView, line: LineOf<'fact'>, event: Fact): vo
       return;
     case 'election.elected':
       change(district, line, () => ({ leader: event.leader, term: event.term }));
-      // A follower's line may arrive before the line of the leader itself.
+      // A follower may report the election result before the leader does.
       change(district, { node: event.leader }, (known) =>
         isElectedLater(known, event.term) ? { leader: event.leader, term: event.term } : {},
       );
@@ -183,7 +182,7 @@ const readFact = (district: DistrictView, line: LineOf<'fact'>, event: Fact): vo
     case 'replica.restored': {
       const { index, state } = event;
       change(district, line, () => ({ commit: index, plan: state.plan?.id }));
-      // A node may restore an older state than others have reported.
+      // A node may restore an older state than other nodes have already reported.
       const isNew = index >= (district.log.at(-1)?.index ?? 0);
       if (state.plan && isNew && district.plan?.plan.id !== state.plan.id) {
         district.plan = { plan: state.plan, sinceMs: t };
@@ -201,7 +200,7 @@ const readFact = (district: DistrictView, line: LineOf<'fact'>, event: Fact): vo
   }
 };
 
-/** The journal of this node has not told yet that it was elected in a term. */
+/** True if the node is not down and its own journal has not yet reported its election in `term`. */
 const isElectedLater = (known: NodeView, term: number): boolean =>
   known.standing !== 'down' &&
   (known.term < term || (known.term === term && roleOf(known) === 'candidate'));
@@ -217,7 +216,7 @@ const readCommitted = (
     addStreets(district, { intersections: [command.intersection], links: command.links });
   }
   const last = district.log.at(-1);
-  // Every node reports every entry. The first report is taken as the time of the commit.
+  // Every node reports every log entry. The first report is used as the commit time.
   const isNew = last === undefined || index > last.index || term > last.term;
   if (!isNew) return;
   if (command.kind === 'plan.adopt') district.plan = { plan: command.plan, sinceMs: line.t };
@@ -232,7 +231,7 @@ const ordersAfter = (orders: readonly Order[], command: Command): readonly Order
   return command.kind === 'order.end' ? (endOrders(state, command).orders ?? []) : orders;
 };
 
-/** What an observer reports about a node whose journal is not read here. */
+/** Applies an observer's report about a node whose own journal is not available. */
 const readSeen = (
   district: DistrictView,
   { kind: _, by: __, t: ___, ...seen }: LineOf<'seen'>,
@@ -270,15 +269,17 @@ const readCity = (district: DistrictView, { message }: LineOf<'error'>): void =>
   });
 };
 
-/** Nobody says any more what the node of an ended process said. */
+/** Removes the alarms of a node whose process has exited, because it no longer reports them. */
 const forgetAlarms = (district: DistrictView, node: string): void => {
   district.alarms = district.alarms.filter((alarm) => alarm.node !== node);
 };
 
-/** A process ended or started: nothing of its former state holds. */
+/**
+ * Returns a blank node view after a process start or exit, which invalidates the previous state.
+ */
 const blankLife = (former: NodeView, standing: 'up' | 'down'): NodeView => ({
   ...unknownNode(former.node, former.intersection),
-  // The clock belongs to the host, which keeps running.
+  // Clock drift is a property of the host, so it survives a process restart.
   driftPpm: former.driftPpm,
   standing,
 });

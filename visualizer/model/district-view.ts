@@ -1,14 +1,13 @@
 /**
- * The view of a district at one instant, derived from its journal: lamps, nodes, roles, terms,
- * commits, state machines, network faults, the log and notable events. It has no clock, no page and
- * no network.
+ * The view of a district at one point in time, derived from its journal: lamps, nodes, roles,
+ * terms, commits, state machines, network faults, the replicated log and notable events. It does
+ * not depend on a clock, the DOM or the network.
  *
- * The maps of a view are changed in place while lines are read, but their values are only ever
- * replaced. So copying a view copies two small maps, which makes rewinding cheap. The names of
- * fields are part of the format of saved journals (`snapshot.ts`).
+ * The view's maps are mutated in place as lines are applied, but their values are immutable and are
+ * only replaced. Copying a view therefore copies just two small maps, which makes rewinding cheap.
+ * The field names are part of the saved journal format (`snapshot.ts`).
  *
- * To show a fact that no view has yet, give it a field here and a case in `apply-line.ts`, with a
- * test.
+ * To display new information, add a field here, a case in `apply-line.ts`, and a test.
  */
 
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
@@ -22,24 +21,27 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import { type NetworkView, quietNetwork } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
 
-/** How many log entries and notes a view keeps: as many as anybody reads. */
+/** Maximum numbers of log entries and notes that a view retains for display. */
 export const LOG_MAX = 200;
 export const NOTES_MAX = 300;
 
-/** The state of a node's process. `unknown`: nothing has been read about it yet. */
+/** Status of a node's process. It is `unknown` until a journal line reports on the node. */
 export type Standing = 'unknown' | 'up' | 'stalled' | 'down';
 export type Role = 'leader' | 'candidate' | 'backup' | 'leaderless' | 'down' | 'unknown';
 
-/** A peer as one node sees it. */
+/** A peer's entry in one node's membership view. */
 export interface PeerView {
   readonly peer: string;
   readonly incarnation: number | undefined;
   readonly sinceMs: number;
-  /** Why the peer is suspected, if it is, and the φ at that moment. */
+  /**
+   * Set while the peer is suspected: the reason, and the suspicion level φ when the suspicion
+   * began.
+   */
   readonly suspected: { readonly phi: number; readonly reason: string } | undefined;
 }
 
-/** Bytes in the current second, and the rate in the last one. */
+/** Byte count of the current one-second window, and the byte rate of the previous window. */
 export interface Rate {
   readonly sinceMs: number;
   readonly bytes: number;
@@ -53,7 +55,7 @@ export interface Step {
 
 export interface NodeView {
   readonly node: string;
-  /** The intersection that the node serves. */
+  /** The intersection that the node controls. */
   readonly intersection: string | undefined;
   readonly standing: Standing;
   readonly pid: number | undefined;
@@ -65,18 +67,18 @@ export interface NodeView {
   readonly plan: string | undefined;
   readonly stage: string | undefined;
   readonly mode: string | undefined;
-  /** How far the node's clock may be from the cluster's. In milliseconds. */
+  /** Error bound of the node's clock relative to cluster time, in milliseconds. */
   readonly boundMs: number | undefined;
-  /** How fast the host's clock drifts because of a deliberate fault. In microseconds a second. */
+  /** Injected drift of the host clock, in microseconds per second. */
   readonly driftPpm: number;
-  /** The cluster's time minus the journal's, as the node knows it. In milliseconds. */
+  /** Cluster time minus journal time, as estimated by the node, in milliseconds. */
   readonly groupAheadMs: number | undefined;
-  /** The suspicion level, as an observer reports it. */
+  /** Suspicion level of the node, as reported by an observer. */
   readonly phi: number | undefined;
   readonly view: ReadonlyMap<string, PeerView>;
-  /** The state of each machine, by the machine's name. */
+  /** Current state of each machine, keyed by machine name. */
   readonly machines: Readonly<Record<string, unknown>>;
-  /** The last transition of each machine: when, and from which state. */
+  /** Time and source state of each machine's most recent transition. */
   readonly steps: Readonly<Record<string, Step>>;
   readonly said: Rate;
   readonly heard: Rate;
@@ -84,7 +86,7 @@ export interface NodeView {
 }
 
 export interface IntersectionView {
-  /** What the lamps show; undefined until a lamp driver has reported it. */
+  /** Current lamp states. Undefined until a lamp driver has reported them. */
   readonly lamps: Lamps | undefined;
   readonly sinceMs: number;
 }
@@ -93,24 +95,24 @@ export interface LogEntry {
   readonly index: number;
   readonly term: number;
   readonly command: Command;
-  /** When the first node reported the commit. */
+  /** Time at which the first node reported the commit. */
   readonly atMs: number;
 }
 
 export type NoteKind = 'election' | 'view' | 'process' | 'fault' | 'plan' | 'trouble';
-/** A notable event, for somebody who looks back. */
+/** A notable event, listed so that users can review the history. */
 export interface Note {
   readonly t: number;
   readonly kind: NoteKind;
   readonly text: string;
-  /** How many nodes reported the same. */
+  /** Number of nodes that reported this event. */
   readonly by: number;
 }
 
 export interface Streets {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
-  /** The names for people, by intersection, where the district file gives some. */
+  /** Display names from the district file, if any, keyed by intersection id. */
   readonly names?: Readonly<Record<string, string>>;
 }
 
@@ -119,12 +121,12 @@ export const streetsOf = ({ intersections, links, numbered }: District): Streets
   return { intersections, links, ...(named.length > 0 && { names: Object.fromEntries(named) }) };
 };
 
-/** An intersection as people read it: its id, and its name where it has one. */
+/** Formats an intersection for display: its id, followed by its name if it has one. */
 export const placeOf = ({ names = {} }: Streets, id: string): string =>
   Object.hasOwn(names, id) ? `${id} ${names[id]}` : id;
 
 export interface DistrictView {
-  /** The time of the last line. */
+  /** Timestamp of the latest applied journal line. */
   t: number;
   name: string;
   streets: Streets;
@@ -133,19 +135,19 @@ export interface DistrictView {
   network: NetworkView;
   voters: readonly Voter[];
   log: readonly LogEntry[];
-  /** The committed plan, and since when as far as this journal tells. */
+  /** The committed plan, and the time at which it first appeared in this journal. */
   plan: { readonly plan: Plan; readonly sinceMs: number } | undefined;
   notes: readonly Note[];
-  /** What is wrong, by what each node says. */
+  /** Active alarms, as reported by each node. */
   alarms: readonly DistrictAlarm[];
-  /** What people ordered, as the log has it. `standingOrders` leaves out what is over. */
+  /** Operator overrides from the replicated log, including expired ones. See `listActiveOrders`. */
   orders: readonly Order[];
   traffic: TrafficView | undefined;
 }
 
 const noRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
 
-/** A node of which nothing is known but its intersection. */
+/** Creates the view of a node for which only the intersection is known. */
 export const unknownNode = (node: string, intersection: string | undefined): NodeView => ({
   node,
   intersection,
@@ -171,7 +173,7 @@ export const unknownNode = (node: string, intersection: string | undefined): Nod
   trouble: undefined,
 });
 
-/** The view before the first line. */
+/** Creates the initial district view, before any journal line is applied. */
 export const emptyView = (name: string, streets: Streets): DistrictView => {
   const district: DistrictView = {
     t: 0,
@@ -192,7 +194,7 @@ export const emptyView = (name: string, streets: Streets): DistrictView => {
   return district;
 };
 
-/** Adds new intersections, their nodes and their links. */
+/** Adds any new intersections to the view, together with their nodes and links. */
 export const addStreets = (
   district: DistrictView,
   { intersections, links, names }: Streets,
@@ -201,7 +203,7 @@ export const addStreets = (
   const fresh = intersections.filter(({ id }) => !known.has(id));
   if (fresh.length === 0) return;
   for (const intersection of fresh) {
-    // Its lamps may have been reported before.
+    // The intersection's lamp states may already have been reported.
     const shown = district.intersections.get(intersection.id);
     const dark = { lamps: undefined, sinceMs: district.t };
     district.intersections.set(intersection.id, shown ?? dark);
@@ -231,7 +233,7 @@ export const copyOf = (district: DistrictView): DistrictView => ({
   intersections: new Map(district.intersections),
 });
 
-/** The outermost name in a machine's state value. */
+/** Returns the top-level state name of an XState state value. */
 export const outermost = (value: unknown): string | undefined =>
   typeof value === 'string'
     ? value
@@ -248,11 +250,11 @@ export const roleOf = (node: NodeView): Role => {
   return node.leader === undefined ? 'leaderless' : 'backup';
 };
 
-/** What intersections do by order at this instant. */
+/** Returns the operator overrides that are active at the view's time. */
 export const standingOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't'>): Order[] =>
   orders.filter(({ untilMs }) => untilMs === undefined || untilMs > t);
 
-/** The leader of the latest term that has one. */
+/** Returns the leader with the highest term, or undefined if no node is a leader. */
 export const leaderOf = ({ nodes }: Pick<DistrictView, 'nodes'>): NodeView | undefined => {
   let leader: NodeView | undefined;
   for (const node of nodes.values()) {

@@ -1,7 +1,7 @@
 /**
- * Reads the notes about deliberate faults that a simulated city or `greenwave up` writes to its
- * journal. The notes are sentences for people (`kill n3`). A test has a city write every one of
- * them, so that none is missed.
+ * Parses the notes about injected faults that a simulation or `greenwave up` writes to its journal.
+ * The notes are human-readable text, such as `kill n3`. A test makes a simulation write every kind
+ * of note, to check that this parser covers them all.
  */
 import type { NetworkView } from './network-view.ts';
 
@@ -73,7 +73,7 @@ const NOTES: readonly (readonly [RegExp, Read])[] = [
   ],
 ];
 
-/** The meaning of a note; undefined when it changes nothing in the view. */
+/** Parses a fault note. Returns undefined if the message does not affect the district view. */
 export const readFaultNote = (message: string): FaultNote | undefined => {
   for (const [pattern, read] of NOTES) {
     const found = pattern.exec(message);

@@ -1,6 +1,6 @@
 /**
- * Reads a moving part of a journal line by line, for drawings that go on with time. Each call gives
- * the lines since the last one, or all of the part when it begins anew.
+ * Reads a sliding time window of a journal incrementally, for charts that scroll with time. Each
+ * call returns the lines added since the previous call, or the whole window after a reset.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { History } from './history.ts';
@@ -11,7 +11,7 @@ interface Span {
 }
 
 interface Further {
-  /** What was read before does not count any more. */
+  /** True if the caller must discard the results of earlier reads. */
   readonly isAnew: boolean;
   readonly lines: readonly JournalLine[];
 }
@@ -20,9 +20,12 @@ export class FurtherLines {
   #about: readonly unknown[] = [];
   #span: Span = { fromMs: 0, toMs: 0 };
 
-  /** Begins anew for another history, when anything in `about` is another, and after a jump in time. */
+  /**
+   * Returns the new lines in the window. The reader resets if the history or any element of
+   * `dependencies` has changed, or if the window has jumped in time.
+   */
   read(history: History, about: readonly unknown[], wanted: Span): Further {
-    // Beyond the end of the journal, lines are still to come.
+    // Clamp the window to the end of the journal, because later lines have not arrived yet.
     const span = { fromMs: wanted.fromMs, toMs: Math.min(wanted.toMs, history.lastMs) };
     const { fromMs, toMs } = this.#span;
     const all = [history, ...about];

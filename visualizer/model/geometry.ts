@@ -1,7 +1,7 @@
 /**
- * Where signal heads stand: on which approaches of an intersection each group is, and where around
- * the centre its heads are drawn. In metres and unit vectors, with north upwards. A district file
- * seldom states it, so it is derived from what the file does state.
+ * Computes the positions of signal heads: the approaches that each signal group controls, and where
+ * its heads are drawn around the intersection centre. Values are in metres and unit vectors, with
+ * north up. District files rarely specify this layout, so it is derived from their other data.
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
@@ -20,13 +20,15 @@ export { direction, type Vector } from '../../simulation/traffic/approaches.ts';
 export interface Head {
   readonly group: string;
   readonly kind: Group['kind'];
-  /** Unit vector from the centre to where the head's traffic comes from. */
+  /** Unit vector from the intersection centre towards the approach that this head controls. */
   readonly towards: Vector;
-  /** The position from the middle of the street to the kerb, beginning at 0. */
+  /** Zero-based lane index, counted from the middle of the street to the kerb. */
   readonly lane: number;
-  /** The approach is not known, so the head stands at a corner. */
+  /** True if the head's approach is unknown. Such a head is drawn at a corner. */
   readonly isLost: boolean;
-  /** The directions of its arrow: `s`, `l`, `r`, or several of them. */
+  /**
+   * Directions of the head's arrow: any combination of `s` (straight), `l` (left) and `r` (right).
+   */
   readonly turns: string;
 }
 
@@ -34,7 +36,7 @@ export interface Crossing {
   readonly id: string;
   readonly at: Vector;
   readonly heads: readonly Head[];
-  /** Streets that lead to no other intersection of the district. */
+  /** Directions of the streets that do not lead to another intersection of the district. */
   readonly stubs: readonly Vector[];
 }
 
@@ -75,7 +77,7 @@ const headsOf = (entries: readonly Entry[]): Head[] => {
     approaches.map((towards) => ({ group, towards, isLost: false })),
   );
   const lost = entries.filter(({ approaches }) => approaches.length === 0);
-  // Groups without a known approach stand between the streets.
+  // Signal groups without a known approach are drawn between the streets.
   const spread = lost.map(({ group }, k) => {
     const angle = Math.PI / 4 + (2 * Math.PI * k) / Math.max(4, lost.length);
     return { group, towards: { x: Math.sin(angle), y: Math.cos(angle) }, isLost: true };
@@ -105,9 +107,9 @@ const turnsOf = ({ movements = [] }: Group): string =>
   [...new Set(movements.flatMap(({ direction: turn }) => turn ?? []))].join('');
 
 export interface Camera {
-  /** The point in the middle of the pane. In metres. */
+  /** Map position at the centre of the pane, in metres. */
   readonly at: Vector;
-  /** Pixels a metre. */
+  /** Zoom level, in pixels per metre. */
   readonly scale: number;
 }
 
@@ -116,14 +118,14 @@ export interface Size {
   readonly height: number;
 }
 
-/** From the map to pixels. North is up. */
+/** Converts map coordinates to pixel coordinates in the pane. North is up. */
 export const toPane = ({ at, scale }: Camera, { width, height }: Size, point: Vector): Vector => ({
   x: width / 2 + (point.x - at.x) * scale,
   y: height / 2 - (point.y - at.y) * scale,
 });
 
 /**
- * The distance of stop lines from the centre, in radii of the intersection: they are behind the
- * signals.
+ * Distance from the intersection centre to the stop lines, in intersection radii. Stop lines are
+ * drawn behind the signal heads.
  */
 export const STOP = 1.5;

@@ -1,27 +1,31 @@
 /**
- * A journal that can be viewed at any instant. It is kept in segments, each with the view at its
- * beginning (a keyframe). So looking back reads at most one segment, and not the whole journal. The
- * oldest segments are dropped beyond a limit, so that a page can stay open for days.
+ * A journal that can be viewed at any point in time. It is stored in segments, each of which starts
+ * with a copy of the district view (a keyframe). Seeking therefore replays at most one segment
+ * instead of the whole journal. The oldest segments are dropped when a limit is exceeded, so that
+ * the web UI can stay open for days.
  *
- * Lines of several processes arrive slightly out of order. A line counts from its own time or from
- * that of the line before it, whichever is later. So a view that was shown never changes
- * afterwards.
+ * Lines from different processes arrive slightly out of order. A line takes effect at its own
+ * timestamp or at that of the previous line, whichever is later. A view that has been displayed
+ * therefore never changes retroactively.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from './apply-line.ts';
 import { copyOf, type DistrictView } from './district-view.ts';
 import { type Opening, snapshotOf, viewOf } from './snapshot.ts';
 
-/** How many lines are kept by default: about 100 MB, ten minutes of a hundred busy nodes. */
+/**
+ * Default maximum number of retained journal lines: about 100 MB, or ten minutes of output from a
+ * hundred busy nodes.
+ */
 export const LINES_MAX = 400_000;
-/** Lines of one segment: the most that looking back has to read. */
+/** Number of lines per segment, which is also the most that a seek has to replay. */
 export const SEGMENT_LINES = 2_000;
 
 interface Segment {
-  /** The view before the segment's first line. */
+  /** The district view before the segment's first line. */
   readonly keyframe: DistrictView;
   readonly lines: JournalLine[];
-  /** The time from which each line counts; it never decreases. */
+  /** Effective timestamp of each line. The values never decrease. */
   readonly times: number[];
 }
 
@@ -30,7 +34,7 @@ export interface HistoryOptions {
   readonly segmentLines?: number;
 }
 
-/** Where the last reading stopped, so that the next one can continue from there. */
+/** Position of the previous seek, cached so that the next seek can resume from there. */
 interface Cursor {
   readonly segment: Segment;
   readonly count: number;
@@ -58,17 +62,17 @@ export class History {
     this.append(opening.lines ?? []);
   }
 
-  /** How many lines are kept. */
+  /** Number of retained lines. */
   get count(): number {
     return this.#count;
   }
 
-  /** How many of the oldest lines were dropped. */
+  /** Number of old lines that have been dropped. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** The oldest instant that can be viewed. */
+  /** Earliest time that can be viewed. */
   get firstMs(): number {
     return this.#segments[0]?.times[0] ?? this.#lastMs;
   }
@@ -86,7 +90,10 @@ export class History {
     }
   }
 
-  /** The view after all lines up to and including an instant. The caller may keep it. */
+  /**
+   * Returns the district view after all lines up to and including `atMs`. The result is a copy, so
+   * the caller may retain it.
+   */
   at(atMs: number): DistrictView {
     if (atMs >= this.#lastMs) return copyOf(this.#latest);
     const segment = this.#segmentAt(atMs);
@@ -102,8 +109,8 @@ export class History {
   }
 
   /**
-   * The lines after `fromMs`, up to and including `untilMs`, oldest first. Of more than `limit`
-   * lines, the last ones.
+   * Returns the lines after `fromMs`, up to and including `untilMs`, oldest first. If there are
+   * more than `limit`, returns only the most recent `limit` lines.
    */
   between(fromMs: number, untilMs: number, limit = Number.POSITIVE_INFINITY): JournalLine[] {
     const found: JournalLine[][] = [];
@@ -120,8 +127,8 @@ export class History {
   }
 
   /**
-   * The time of the next line after an instant that `is` accepts; with `isBack`, of the one before
-   * it.
+   * Returns the time of the first line after `fromMs` that matches `predicate`. If `isBackward` is
+   * set, returns the time of the last matching line before `fromMs`.
    */
   timeOf(is: (line: JournalLine) => boolean, fromMs: number, isBack = false): number | undefined {
     const start = this.#segments.findIndex(({ times }) => (times.at(-1) ?? 0) >= fromMs);
@@ -140,7 +147,10 @@ export class History {
     return undefined;
   }
 
-  /** Everything that is kept, to be saved or sent. Another history made from it shows the same. */
+  /**
+   * Returns all retained data as a snapshot, for saving or sending. A `History` created from the
+   * snapshot produces the same views.
+   */
   opening(): Opening {
     const first = this.#segments[0];
     const lines = this.#segments.flatMap((segment) => segment.lines);
@@ -160,7 +170,7 @@ export class History {
     applyLine(this.#latest, line);
   }
 
-  /** The last segment that does not begin after an instant. */
+  /** Returns the last segment that starts at or before `atMs`. */
   #segmentAt(atMs: number): Segment | undefined {
     let [low, high] = [0, this.#segments.length];
     while (low < high) {
@@ -172,7 +182,7 @@ export class History {
   }
 }
 
-/** How many of the times are not after an instant. */
+/** Counts the timestamps in the sorted array that are less than or equal to `atMs`. */
 const upTo = (times: readonly number[], atMs: number): number => {
   let [low, high] = [0, times.length];
   while (low < high) {

@@ -1,8 +1,9 @@
 /**
- * What lamps show. Where no lamp driver's journal is read, as under `greenwave watch`, it is
- * inferred from the stage that the node reports: the groups of the stage are green, the others red.
- * Ambers and red clearances cannot be inferred. Lamps that flash or are dark by order show what the
- * district file says of flashing.
+ * Determines the lamp states of an intersection. If no lamp driver's journal is available, as with
+ * `greenwave watch`, they are inferred from the stage that the node reports: the signal groups of
+ * that stage are green and all others are red. Amber and red clearance intervals cannot be
+ * inferred. During a flash override the lamps follow the district file's flash settings, and during
+ * a dark override they are all dark.
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -12,7 +13,10 @@ import type { DistrictView } from './district-view.ts';
 
 export interface KnownLamps {
   readonly lamps: Lamps | undefined;
-  /** The lamps are inferred from a stage. */
+  /**
+   * True if the lamp states are inferred from the node's stage or mode instead of reported by a
+   * lamp driver.
+   */
   readonly isTold: boolean;
 }
 
@@ -26,7 +30,7 @@ export const lampsOf = (district: DistrictView, intersection: Intersection): Kno
   }
   const { stages, adaptiveStages = [] } = intersection;
   const stage = [...stages, ...adaptiveStages].find(({ id }) => id === told);
-  // The stage of one node does not tell what all groups of a shared intersection show.
+  // At a shared intersection, one node's stage does not determine the lamps of all signal groups.
   if (!stage || others.length > 0) return { lamps: undefined, isTold: false };
   const lampOf = (group: string) => {
     if (stage.green.includes(group)) return 'green';
@@ -38,7 +42,10 @@ export const lampsOf = (district: DistrictView, intersection: Intersection): Kno
 
 const FLASHES = { red: 'flashingRed', amber: 'flashingAmber', dark: 'dark' } as const;
 
-/** As the lamp driver does it (`cabinet/heads.ts`). */
+/**
+ * Computes the lamp states for a flash or dark override in the same way as the lamp driver
+ * (`cabinet/heads.ts`).
+ */
 const orderedLamps = ({ groups }: Intersection, mode: 'flash' | 'dark'): Lamps => {
   const isDescribed = groups.some(({ flash }) => flash !== undefined);
   const lampOf = ({ kind, flash }: Group): Lamp => {

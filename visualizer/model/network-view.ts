@@ -1,13 +1,16 @@
-/** The deliberate faults of the network at one instant, as the journal reports them. */
+/** The injected network faults at one point in time, as recorded in the journal. */
 
 export interface NetworkView {
-  /** Cut directions: FROM and TO. */
+  /** Disconnected links, as directed `[from, to]` pairs. */
   readonly cuts: readonly (readonly [string, string])[];
-  /** Slow directions: FROM, TO and the delay in milliseconds. */
+  /** Delayed links, as directed `[from, to, delayMs]` tuples. */
   readonly slow: readonly (readonly [string, string, number])[];
-  /** Only nodes of the same side reach each other. Nodes that are not named form one more side. */
+  /**
+   * Sides of the network partition. Only nodes on the same side can communicate. Unlisted nodes
+   * form an additional side.
+   */
   readonly sides: readonly (readonly string[])[];
-  /** The part of all datagrams that is lost, 0 to 1. */
+  /** Fraction of datagrams that are lost, from 0 to 1. */
   readonly lossRatio: number;
   readonly latencyMsMax: number | undefined;
 }
@@ -20,7 +23,7 @@ export const quietNetwork: NetworkView = {
   latencyMsMax: undefined,
 };
 
-/** Whether a deliberate fault keeps two nodes from reaching each other. */
+/** True if an injected partition or cut blocks messages between two nodes in either direction. */
 export const isCut = ({ cuts, sides }: NetworkView, a: string, b: string): boolean => {
   const sideOf = (node: string) => sides.findIndex((side) => side.includes(node));
   if (sides.length > 0 && sideOf(a) !== sideOf(b)) return true;

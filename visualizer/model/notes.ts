@@ -1,6 +1,7 @@
 /**
- * Notes: the notable events of a journal, for somebody who looks back. When many nodes report the
- * same within a moment, it is one note with a count.
+ * Derives notes from a journal: the notable events that users see when they review the history. If
+ * several nodes report the same event within a short time, the reports are merged into one note
+ * with a count.
  */
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { endedText, orderText } from '../../protocol/cluster/order-text.ts';
@@ -8,12 +9,12 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
 import { readFaultNote } from './fault-notes.ts';
 
-/** The same text within this time is the same note. In milliseconds. */
+/** Notes with identical text within this time window are merged. */
 const SAME_MS = 10_000;
-/** How many of the last notes are searched for the same text. */
+/** Number of recent notes that are searched for a duplicate. */
 const SAME_AMONG = 24;
 
-/** Adds a note, or counts one more node that reported it. */
+/** Appends a note, or increments the count of a recent note with the same text. */
 export const withNote = (notes: readonly Note[], note: Note): readonly Note[] => {
   for (let place = notes.length - 1; place >= Math.max(0, notes.length - SAME_AMONG); place -= 1) {
     const known = notes[place] as Note;
@@ -23,7 +24,7 @@ export const withNote = (notes: readonly Note[], note: Note): readonly Note[] =>
   return [...notes.slice(1 - NOTES_MAX), note];
 };
 
-/** The note for a line, if it deserves one. */
+/** Creates the note for a journal line. Returns undefined if the line is not notable. */
 export const noteOf = (line: JournalLine): Note | undefined => {
   const found = textOf(line);
   return found && { t: line.t, kind: found[0], text: found[1], by: 1 };
@@ -51,35 +52,35 @@ const processText = ({ node, standing, how }: Extract<JournalLine, { kind: 'proc
 const factText = (node: string, event: Fact): Told => {
   switch (event.type) {
     case 'election.elected':
-      return ['election', `${event.leader} leads in term ${event.term}`];
+      return ['election', `${event.leader} elected leader in term ${event.term}`];
     case 'election.lost':
-      return ['election', `the leader of term ${event.term} is lost`];
+      return ['election', `lost the leader of term ${event.term}`];
     case 'membership.joined':
       return ['view', `${event.peer} joined`];
     case 'membership.left':
       return ['view', `${event.peer} left (${event.how})`];
     case 'detector.suspected':
-      return ['view', `${event.peer} is suspected`];
+      return ['view', `${event.peer} suspected of failure`];
     case 'genesis.formed':
-      return ['election', `cluster ${event.group} is formed`];
+      return ['election', `cluster ${event.group} formed`];
     case 'merge.yielded':
-      return ['election', `${node} leaves its cluster for ${event.group}`];
+      return ['election', `${node} is merging into cluster ${event.group}`];
     case 'replica.configured':
       return [
         'election',
-        `voters${event.former ? ', not agreed yet' : ''}: ${event.voters.map((voter) => voter.node).join(', ')}`,
+        `voters${event.former ? ' (not yet committed)' : ''}: ${event.voters.map((voter) => voter.node).join(', ')}`,
       ];
     case 'replica.committed': {
       const { command } = event;
-      if (command.kind === 'plan.adopt') return ['plan', `plan ${command.plan.id} is committed`];
+      if (command.kind === 'plan.adopt') return ['plan', `plan ${command.plan.id} committed`];
       if (command.kind === 'order.give') {
-        return ['plan', `${command.intersection}: ${orderText(command)} by order`];
+        return ['plan', `${command.intersection}: override set: ${orderText(command)}`];
       }
       if (command.kind === 'order.end') {
-        return ['plan', `${command.intersection}: ${endedText(command)} by order is over`];
+        return ['plan', `${command.intersection}: override ended: ${endedText(command)}`];
       }
       if (command.kind !== 'preempt.call') return undefined;
-      return ['plan', `green for ${command.group} at ${command.intersection}`];
+      return ['plan', `preemption requested for ${command.group} at ${command.intersection}`];
     }
     default:
       return undefined;

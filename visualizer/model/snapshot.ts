@@ -1,7 +1,7 @@
 /**
- * A journal without its beginning: the view that the dropped lines led to, as JSON, and the lines
- * after it. The server sends it to pages that connect late, and a saved journal starts with it. So
- * the names of its fields are a file format.
+ * A journal snapshot: the district view that results from the dropped lines, as JSON, followed by
+ * the remaining lines. The server sends a snapshot to clients that connect late, and a saved
+ * journal starts with one. The field names are therefore part of a file format.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
@@ -12,7 +12,10 @@ import {
   type Streets,
 } from './district-view.ts';
 
-/** A view without maps. What came with a later release may be missing in a saved one. */
+/**
+ * A district view with arrays in place of maps, for JSON serialisation. Fields added in later
+ * releases may be missing from older saved journals.
+ */
 export type PlainView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' | 'orders'> & {
   readonly alarms?: DistrictView['alarms'];
   readonly orders?: DistrictView['orders'];
@@ -26,7 +29,9 @@ export type PlainView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' 
 export interface Opening {
   readonly name: string;
   readonly streets: Streets;
-  /** The view at the beginning, where that is not the beginning of the district. */
+  /**
+   * The initial district view. Present if the journal does not go back to the district's startup.
+   */
   readonly picture?: PlainView;
   readonly lines?: readonly JournalLine[];
 }
@@ -41,7 +46,7 @@ export const snapshotOf = (picture: DistrictView): Opening => {
   return { name, streets, picture: plain };
 };
 
-/** The view before the snapshot's lines. */
+/** Restores the district view as it was before the snapshot's first line. */
 export const viewOf = ({ name, streets, picture }: Opening): DistrictView => {
   if (!picture) return emptyView(name, streets);
   const nodes = picture.nodes.map((node): [string, NodeView] => [

@@ -1,24 +1,27 @@
 /**
- * The messages between the page and its server, over a WebSocket: one JSON object a message. The
- * server sends the journal; the page sends actions, each with the token that `greenwave up`
+ * The WebSocket protocol between the web UI and its server, with one JSON object per message. The
+ * server sends the journal. The client sends actions, each with the token that `greenwave up`
  * printed.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
 import type { Opening } from './snapshot.ts';
 
-/** The path of the WebSocket. */
+/** URL path of the WebSocket endpoint. */
 export const STREAM_PATH = '/stream';
-/** The longest message from a page. It contains one action, so it is short. In bytes. */
+/**
+ * Maximum size of a client message, in bytes. The limit is small because a message contains only
+ * one action.
+ */
 export const PAGE_MESSAGE_BYTES_MAX = 16_384;
 
 export type ServerMessage =
-  /** The first message: what is known so far, and which actions are possible. */
+  /** The first message: a snapshot of the journal so far, and the supported actions. */
   | {
       readonly kind: 'began';
       readonly opening: Opening;
       readonly can: readonly ActionKind[];
-      /** Why no actions are possible, if so. */
+      /** If set, actions are disabled and this text gives the reason. */
       readonly readOnly?: string;
     }
   | { readonly kind: 'lines'; readonly lines: readonly JournalLine[] }

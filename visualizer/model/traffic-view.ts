@@ -1,33 +1,36 @@
 /**
- * Traffic at one instant, as the journal reports it. Vehicles are drawn between their last two
- * reported positions, a second late, so that none is shown where it has not been.
+ * The traffic state at one point in time, as recorded in the journal. Vehicles are interpolated
+ * between their last two reported positions. They are therefore drawn one second late, but never at
+ * a position that they have not reached.
  *
- * Not taken: speeds in the journal, by which vehicles would be drawn beyond the end of a queue and
- * back.
+ * Rejected alternative: extrapolating from speeds in the journal. Vehicles would overshoot the end
+ * of a queue and then jump back.
  */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RoadTold, TrafficTold } from '../../protocol/journal/traffic-lines.ts';
 import { VEHICLE_NUMBERS } from '../../protocol/journal/traffic-lines.ts';
 
-/** The vehicles at an instant: three numbers for each (`VEHICLE_NUMBERS`). */
+/** Vehicle positions at one point in time, as a flat array with three numbers per vehicle. */
 export interface Sample {
   readonly t: number;
   readonly vehicles: readonly number[];
 }
 
-/** Traffic, where the journal reports any. */
+/** The traffic state. Available only if the journal contains traffic data. */
 export interface TrafficView {
   readonly roads: readonly RoadTold[];
   readonly ordinaryPerHour: number;
-  /** The last two reports. Vehicles are drawn between them. */
+  /** The two most recent samples, between which vehicle positions are interpolated. */
   readonly samples: readonly [Sample, Sample] | undefined;
-  /** For each vehicle at the beginning of its road, the lane that it came from. */
+  /**
+   * Previous lane of each vehicle that is in the entry section of its road, keyed by vehicle id.
+   */
   readonly cameFrom: Readonly<Record<number, number>>;
   readonly figures: Omit<TrafficTold, 'vehicles'> | undefined;
 }
 
-/** The beginning of a road, as a part of its length. */
+/** Length of a road's entry section, as a fraction of the road's length. */
 export const BEGINNING = 1 / 3;
 
 type Line = Extract<JournalLine, { kind: 'roads' | 'traffic' }>;
@@ -48,14 +51,14 @@ export const applyTraffic = (
   return { ...before, figures, samples: [was, now], cameFrom: cameFrom(before, was, now) };
 };
 
-/** Id, lane and decimetres of the vehicle at this position of the list. */
+/** Returns the id, lane and position (in decimetres) of the vehicle at offset `k` of the sample. */
 const vehicleIn = ({ vehicles }: Sample, k: number): readonly [number, number, number] => [
   vehicles[k] as number,
   vehicles[k + 1] as number,
   vehicles[k + 2] as number,
 ];
 
-/** Where each vehicle's numbers begin in the list. */
+/** Maps each vehicle id to the vehicle's offset in the sample's flat array. */
 const placesOf = ({ vehicles }: Sample): Map<number, number> => {
   const places = new Map<number, number>();
   for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) places.set(vehicles[k] as number, k);
@@ -77,7 +80,7 @@ const cameFrom = ({ roads, cameFrom: known }: TrafficView, was: Sample, now: Sam
   return found;
 };
 
-/** Where the beginning of each lane ends. In decimetres. */
+/** Returns the length of each lane's entry section, in decimetres. */
 const beginningsOf = (roads: TrafficView['roads']): number[] => {
   const found: number[] = [];
   for (const { lanes, lengthM } of roads) {
@@ -86,16 +89,18 @@ const beginningsOf = (roads: TrafficView['roads']): number[] => {
   return found;
 };
 
-/** A vehicle, as it is drawn. */
+/** The interpolated position and state of a vehicle, for rendering. */
 export interface Driver {
   readonly lane: number;
-  /** The lane that it came from, while it is at the beginning of its road. */
+  /**
+   * The vehicle's previous lane. Set only while the vehicle is in the entry section of its road.
+   */
   readonly from: number | undefined;
   readonly m: number;
   readonly stands: boolean;
 }
 
-/** Where all vehicles are at an instant: between their last two reported positions. */
+/** Returns the positions of all vehicles at `atMs`, interpolated between the last two samples. */
 export const driversAt = (traffic: TrafficView, atMs: number): Driver[] => {
   if (!traffic.samples) return [];
   const [was, now] = traffic.samples;
@@ -110,7 +115,7 @@ export const driversAt = (traffic: TrafficView, atMs: number): Driver[] => {
     const m = dm / 10;
     const from = traffic.cameFrom[id];
     if (place === undefined) {
-      // A new vehicle has no position before.
+      // A new vehicle has no previous position, so interpolate from the start of its lane.
       drivers.push({ lane, from, m: m * part, stands: false });
       continue;
     }

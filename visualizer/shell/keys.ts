@@ -1,19 +1,21 @@
-/** Keyboard shortcuts of the page. The map has more of its own while it has the focus. */
+/**
+ * Global keyboard shortcuts of the web UI. The map handles additional shortcuts while it has focus.
+ */
 import { useEffect } from 'preact/hooks';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { views } from '../views/views.ts';
 import { panes } from './panes.tsx';
 
-/** A large step. In milliseconds. */
+/** Time skipped by Shift + arrow key. */
 const JUMP_MS = 1000;
 
 export const KEYS: readonly (readonly [string, string])[] = [
-  ['Space', 'pause, continue'],
-  ['← →', 'previous, next event (with Shift: one second)'],
-  ['L', 'to the present'],
-  ['1 2 …', 'the views'],
-  ['N P', 'next, previous intersection (map)'],
-  ['+ − 0', 'larger, smaller, fit (map, charts)'],
+  ['Space', 'pause or resume'],
+  ['← →', 'previous or next event (with Shift: skip one second)'],
+  ['L', 'jump to live'],
+  ['1 2 …', 'switch view'],
+  ['N P', 'next or previous intersection (map)'],
+  ['+ − 0', 'zoom in, zoom out, fit (map, charts)'],
   ['X', 'draw a line that partitions the network (map)'],
 ];
 

@@ -1,4 +1,7 @@
-/** Faults of one link: between the selected node and another, in both directions. */
+/**
+ * Fault injection controls for the network link between the selected node and a peer. Faults apply
+ * in both directions.
+ */
 import { useState } from 'preact/hooks';
 import type { Action } from '../model/actions.ts';
 import type { DistrictView } from '../model/district-view.ts';
@@ -23,21 +26,25 @@ export const LinkPanel = ({ model, district, node }: Props) => {
   const between = { from: node, to: peer };
   const link = `The link between ${node} and ${peer}`;
   const actions: { text: string; action: Action; done: string }[] = [
-    { text: 'Cut', action: { kind: 'cut', ...between }, done: `${link} is cut.` },
+    { text: 'Disconnect', action: { kind: 'cut', ...between }, done: `${link} is down.` },
     {
-      text: `Slow by ${SLOW_MS} ms`,
+      text: `Delay by ${SLOW_MS} ms`,
       action: { kind: 'slow', ...between, byMs: SLOW_MS },
-      done: `${link} takes ${SLOW_MS} ms longer.`,
+      done: `${link} has ${SLOW_MS} ms of added delay.`,
     },
-    { text: 'Repair', action: { kind: 'mend', ...between }, done: `${link} is normal again.` },
+    { text: 'Restore', action: { kind: 'mend', ...between }, done: `${link} is restored.` },
   ];
-  const state = isCut(network, node, peer) ? 'cut' : slow ? `${slow[2]} ms slower` : 'normal';
+  const state = isCut(network, node, peer)
+    ? 'disconnected'
+    : slow
+      ? `${slow[2]} ms added delay`
+      : 'normal';
   return (
     <section aria-label="Link">
       <h2>
         Link to{' '}
         <select
-          aria-label="The other node"
+          aria-label="Peer node"
           value={peer}
           onChange={({ currentTarget }) => setChosen(currentTarget.value)}
         >
@@ -60,7 +67,7 @@ export const LinkPanel = ({ model, district, node }: Props) => {
   );
 };
 
-/** Nodes of neighbouring intersections first. */
+/** Lists all other nodes, starting with those at the same or a neighbouring intersection. */
 const peersOf = ({ nodes, streets }: DistrictView, node: string): string[] => {
   const own = nodes.get(node)?.intersection;
   const near = new Set(

@@ -1,4 +1,4 @@
-/** Faults of the whole network: loss, delay, partitions. */
+/** Fault injection controls for the whole network: packet loss, latency and partitions. */
 import { useState } from 'preact/hooks';
 import type { ViewModel } from '../view-model/view-model.ts';
 
@@ -11,7 +11,7 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
   };
   const change = ({ loss, latency }: typeof weather) => {
     const action = { kind: 'weather' as const, lossRatio: loss / 100, latencyMsMax: latency };
-    void model.act(action, `The network loses ${loss} % and takes up to ${latency} ms.`);
+    void model.act(action, `Packet loss set to ${loss} % and maximum latency to ${latency} ms.`);
   };
   const isHurt =
     network && (network.sides.length > 0 || network.cuts.length + network.slow.length > 0);
@@ -41,7 +41,7 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
         <button
           type="button"
           disabled={node === undefined}
-          title="The selected node and the others cannot reach each other"
+          title="Partition the selected node from all other nodes"
           onClick={() =>
             node !== undefined &&
             void model.act({ kind: 'partition', sides: [[node]] }, `${node} is isolated.`)
@@ -52,7 +52,9 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
         <button
           type="button"
           disabled={!isHurt}
-          onClick={() => void model.act({ kind: 'heal' }, 'All network faults have ended.')}
+          onClick={() =>
+            void model.act({ kind: 'heal' }, 'All partitions and link faults were removed.')
+          }
         >
           Heal
         </button>
@@ -72,7 +74,7 @@ interface SliderProps {
   readonly change: (value: number) => void;
 }
 
-/** A slider that shows the current value, except while somebody moves it. */
+/** A slider that displays the current value, or the pending value while the user drags it. */
 const Slider = ({ name, unit, value, change, ...range }: SliderProps) => {
   const [moved, setMoved] = useState<number>();
   const shown = moved ?? value;

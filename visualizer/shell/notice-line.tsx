@@ -1,4 +1,4 @@
-/** The result of the last action, shown for a few seconds. */
+/** Displays the result of the most recent action for a few seconds. */
 import { useEffect } from 'preact/hooks';
 import type { ViewModel } from '../view-model/view-model.ts';
 

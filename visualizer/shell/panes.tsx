@@ -1,6 +1,6 @@
 /**
- * One pane, or two side by side. The tabs of each pane choose its view, and the address contains
- * the open views.
+ * Renders one pane, or two side by side. Each pane has tabs that select its view. The open views
+ * are stored in the URL fragment.
  */
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
@@ -24,7 +24,7 @@ const set = (ids: readonly string[]): void => {
 
 export const panes = {
   show: (place: number, id: string) => set(openIds.value.map((was, k) => (k === place ? id : was))),
-  /** Opens a second pane, with a view that is not open yet. */
+  /** Opens a second pane with a view that is not already open. */
   split: () => {
     const other = views.find(({ id }) => !openIds.value.includes(id));
     if (other) set([...openIds.value, other.id]);
@@ -35,16 +35,17 @@ export const panes = {
 export const Panes = ({ model }: { model: ViewModel }) => {
   if (openIds.value.length === 0) set([views[0]?.id ?? '']);
   const { value: ids } = openIds;
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const shown = ids.join(' ');
-  // On a phone not all tabs fit. Reading `shown` tells biome that the effect depends on it.
+  // On a phone, not all tabs fit, so scroll the selected tab into view. The effect reads `openKey`
+  // so that Biome accepts it as a dependency.
   useEffect(() => {
     if (shown === '') return;
-    for (const tab of place.current?.querySelectorAll('[aria-selected=true]') ?? [])
+    for (const tab of container.current?.querySelectorAll('[aria-selected=true]') ?? [])
       tab.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   }, [shown]);
   return (
-    <div class="panes" ref={place}>
+    <div class="panes" ref={container}>
       {ids.map((id, place) => (
         <section key={place} class="pane" aria-label={views.find((view) => view.id === id)?.title}>
           <div class="tabs" role="tablist">
@@ -65,8 +66,8 @@ export const Panes = ({ model }: { model: ViewModel }) => {
               <button
                 type="button"
                 class="split"
-                title="A second pane"
-                aria-label="A second pane"
+                title="Open a second pane"
+                aria-label="Open a second pane"
                 onClick={panes.split}
               >
                 <Icon name="split" />

@@ -1,6 +1,6 @@
 /**
- * Preemption for an emergency vehicle: green at the selected intersection, or along a route of
- * several.
+ * Controls for emergency vehicle preemption, either at the selected intersection or along a route
+ * of several intersections.
  */
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
@@ -9,7 +9,7 @@ import type { DistrictView } from '../model/district-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 const FOR_S = 20;
-/** The limit of the action's schema. */
+/** Maximum route length allowed by the schema of the `preempt` action. */
 const STOPS_MAX = 30;
 
 interface Props {
@@ -18,7 +18,7 @@ interface Props {
   readonly intersection: string;
 }
 
-/** The route so far. It is kept while the user selects the next intersection. */
+/** The route being built. It persists while the user selects the next intersection. */
 const route = signal<readonly Stop[]>([]);
 
 const textOf = ({ intersection, group }: Stop) => `${intersection} ${group}`;
@@ -33,7 +33,7 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
   const call = (stops: readonly Stop[]) =>
     model.act(
       { kind: 'preempt', route: [...stops], forS: FOR_S },
-      `Green is called for ${stops.map(textOf).join(', then ')}.`,
+      `Preemption requested for ${stops.map(textOf).join(', then ')}.`,
     );
   return (
     <section aria-label="Preemption">
@@ -55,13 +55,13 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
         </button>
         <button
           type="button"
-          title="Then select the next intersection"
+          title="Add this signal group to the route, then select the next intersection"
           disabled={route.value.length >= STOPS_MAX}
           onClick={() => {
             route.value = [...route.value, stop];
           }}
         >
-          Add to a route
+          Add to route
         </button>
       </div>
       {route.value.length > 0 && <Route call={call} />}
@@ -82,10 +82,10 @@ const Route = ({ call }: { call: (stops: readonly Stop[]) => Promise<void> }) =>
           title="Each intersection turns green before the vehicle arrives"
           onClick={() => void call(route.value).then(clear)}
         >
-          Call the route
+          Preempt route
         </button>
         <button type="button" onClick={clear}>
-          Clear the route
+          Clear route
         </button>
       </div>
     </>

@@ -1,4 +1,4 @@
-/** The selected node or intersection, and what can be done with it. */
+/** Displays the details of the selected node or intersection, and the actions available for it. */
 
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
@@ -46,13 +46,13 @@ const NodePanel = ({ model, node, streets }: NodePanelProps) => {
     ['Role', node.standing === 'stalled' ? 'suspended' : roleOf(node)],
     ['Leader', node.leader],
     ['Term', isThere ? node.term : undefined],
-    ['Committed', isThere ? node.commit : undefined],
+    ['Commit index', isThere ? node.commit : undefined],
     ['Plan', node.plan],
     ['Stage', node.stage && `${node.stage} (${node.mode})`],
-    ['Clock', node.boundMs === undefined ? undefined : `± ${milliseconds(node.boundMs)}`],
-    ['Clock drift', node.driftPpm === 0 ? undefined : `${node.driftPpm} µs a second`],
+    ['Clock error', node.boundMs === undefined ? undefined : `± ${milliseconds(node.boundMs)}`],
+    ['Clock drift', node.driftPpm === 0 ? undefined : `${node.driftPpm} µs/s`],
     ['Cluster', node.group],
-    ['Process', node.pid],
+    ['PID', node.pid],
   ];
   return (
     <section aria-label={`Node ${node.node}`}>
@@ -77,52 +77,52 @@ const NodePanel = ({ model, node, streets }: NodePanelProps) => {
   );
 };
 
-const NodeActions = ({ model, node: district }: { model: ViewModel; node: NodeView }) => {
-  const { node, standing } = district;
-  const isDrifting = district.driftPpm !== 0;
+const NodeActions = ({ model, node: view }: { model: ViewModel; node: NodeView }) => {
+  const { node, standing } = view;
+  const isDrifting = view.driftPpm !== 0;
   const isDown = standing === 'down';
   const ppm = isDrifting ? 0 : DRIFT_PPM;
   const actions: { text: string; title: string; action: Action; done: string; isOff: boolean }[] = [
     {
       text: 'Kill',
-      title: 'SIGKILL: the node ends at once, without a message',
+      title: 'Terminate the node immediately with SIGKILL, without notifying its peers',
       action: { kind: 'kill', node },
       done: `${node} was killed.`,
       isOff: isDown,
     },
     {
       text: 'Stop',
-      title: 'The node leaves the cluster cleanly, and hands its leadership over',
+      title: 'Shut the node down gracefully, transferring leadership if it is the leader',
       action: { kind: 'stop', node },
-      done: `${node} was asked to stop.`,
+      done: `${node} is shutting down.`,
       isOff: isDown,
     },
     {
-      text: `Suspend ${STALL_S} s`,
-      title: 'SIGSTOP, and SIGCONT later: the process is suspended',
+      text: `Suspend for ${STALL_S} s`,
+      title: 'Suspend the process with SIGSTOP, then resume it with SIGCONT',
       action: { kind: 'stall', node, forS: STALL_S },
       done: `${node} is suspended for ${STALL_S} s.`,
       isOff: isDown,
     },
     {
       text: 'Restart',
-      title: 'Start the node again, with the data on its disk',
+      title: 'Restart the node with its persisted state',
       action: { kind: 'restart', node },
-      done: `${node} starts.`,
+      done: `${node} is starting.`,
       isOff: !isDown,
     },
     {
       text: isDrifting ? 'Correct clock' : 'Skew clock',
-      title: `Make its host’s clock gain ${DRIFT_PPM} µs a second`,
+      title: `Turn a host clock drift of ${DRIFT_PPM} µs/s on or off`,
       action: { kind: 'drift', node, ppm },
-      done: `The clock of ${node} gains ${ppm} µs a second.`,
+      done: `Clock drift of ${node} set to ${ppm} µs/s.`,
       isOff: false,
     },
   ];
   const offered = actions.filter(({ action }) => model.source.can(action.kind));
   if (offered.length === 0) return null;
   return (
-    <fieldset class="action-buttons" aria-label={`Faults of ${node}`}>
+    <fieldset class="action-buttons" aria-label={`Fault injection for ${node}`}>
       {offered.map(({ text, title, action, done, isOff }) => (
         <button
           key={action.kind}
@@ -157,7 +157,10 @@ const Machines = ({ node: { machines } }: { node: NodeView }) => {
   );
 };
 
-/** `follower.waiting`; of parallel regions, the first. */
+/**
+ * Formats a state value as a dotted path, such as `follower.waiting`. For a parallel state, only
+ * the first region is shown.
+ */
 const stateText = (value: unknown): string => {
   const name = outermost(value) ?? '';
   if (typeof value !== 'object' || value === null) return name;

@@ -1,4 +1,4 @@
-/** The frame around the views: the top bar, the panes, the side panel and the time bar. */
+/** The layout around the views: the top bar, the panes, the side panel and the time bar. */
 
 import type { Source } from '../sources/source.ts';
 import type { SourceAddress } from '../sources/source-address.ts';
@@ -33,14 +33,15 @@ export const Shell = ({ model, go, open }: Props) => {
 };
 
 /**
- * Shown across the page when the connection is lost, because the views no longer show the present.
+ * A full-width banner that appears when the connection is lost, because the views are then out of
+ * date.
  */
 const LinkLine = ({ model }: { model: ViewModel }) => {
   const link = model.linked.value;
   if (link.state !== 'lost') return null;
   return (
     <p class="link-line" role="alert">
-      <strong>Disconnected.</strong> {link.why}. The page shows the last known state.
+      <strong>Disconnected.</strong> {link.why}. Showing the last known state.
     </p>
   );
 };

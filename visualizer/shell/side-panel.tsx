@@ -1,4 +1,6 @@
-/** What is selected, and the actions for it and for the network. */
+/**
+ * The side panel: details and actions for the current selection, followed by the network controls.
+ */
 import type { ViewModel } from '../view-model/view-model.ts';
 import { FirstSteps } from './first-steps.tsx';
 import { NetworkPanel } from './network-panel.tsx';
@@ -14,7 +16,7 @@ export const SidePanel = ({ model }: { model: ViewModel }) => {
     <aside class="side-panel" aria-label="Selection">
       {!isNode && <FirstSteps model={model} />}
       {isSelected && <SelectionPanel model={model} />}
-      {readOnly !== undefined && <p class="read-only">Read only: {readOnly}.</p>}
+      {readOnly !== undefined && <p class="read-only">Read-only: {readOnly}.</p>}
       <NetworkPanel model={model} />
     </aside>
   );

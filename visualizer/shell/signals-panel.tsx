@@ -1,4 +1,7 @@
-/** The lamps of the selected intersection, each with the time until it changes. */
+/**
+ * Lists the signal groups of the selected intersection, each with its lamp state and the forecast
+ * time until the next change.
+ */
 import { useEffect, useState } from 'preact/hooks';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { changeText, type GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -25,7 +28,7 @@ export const SignalsPanel = ({ model, moment, intersection }: Props) => {
   if (!found || !isNow || known?.of !== intersection || known.groups.length === 0) return null;
   const lamps = intersections.get(intersection)?.lamps;
   return (
-    <section aria-label={`Signals of ${intersection}`}>
+    <section aria-label={`Signals at ${intersection}`}>
       <h2>Signals</h2>
       <dl class="facts">
         {known.groups.map(({ group, isGreen: isLit, greenStart, greenEnd }) => {

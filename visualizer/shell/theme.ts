@@ -1,4 +1,7 @@
-/** The colour theme: dark, light, or the system's. The choice is remembered. */
+/**
+ * The colour theme: dark, light, or the system default. The user's choice is saved in
+ * `localStorage`.
+ */
 import { signal } from '@preact/signals';
 
 export type Theme = 'auto' | 'light' | 'dark';

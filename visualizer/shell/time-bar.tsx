@@ -1,6 +1,6 @@
 /**
- * The time bar: live, pause, step, rewind and speed; and buttons to save the journal and to share a
- * link.
+ * The time bar: playback controls (live, pause, step, rewind and speed), and buttons to save the
+ * journal and share a link.
  */
 
 import { Icon } from '../elements/icon.tsx';
@@ -29,8 +29,8 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
         <button
           type="button"
           class="play"
-          title={isStill ? 'Continue (space)' : 'Pause (space)'}
-          aria-label={isStill ? 'Continue' : 'Pause'}
+          title={isStill ? 'Resume (space)' : 'Pause (space)'}
+          aria-label={isStill ? 'Resume' : 'Pause'}
           onClick={() => model.toggle()}
         >
           <Icon name={isStill ? 'play' : 'pause'} />
@@ -47,7 +47,7 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
           type="button"
           class="live"
           aria-pressed={mode.kind === 'live'}
-          title="To the present (L)"
+          title="Jump to the latest state (L)"
           onClick={() => model.live()}
         >
           <span aria-hidden="true">●</span> {model.source.kind === 'file' ? 'End' : 'Live'}
@@ -59,7 +59,7 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
       </output>
       <select
         aria-label="Speed"
-        title="Speed of time"
+        title="Playback speed"
         value={String(model.speed.value)}
         onChange={({ currentTarget }) => model.setSpeed(Number(currentTarget.value))}
       >
@@ -74,7 +74,7 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
   );
 };
 
-/** The journal as a track, with marks at elections, faults and process events. */
+/** The journal's timeline, with markers for elections, faults and process events. */
 const Track = ({ model }: { model: ViewModel }) => {
   const moment = model.slow.value;
   if (!moment) return null;
@@ -87,7 +87,7 @@ const Track = ({ model }: { model: ViewModel }) => {
     <div class="track">
       <input
         type="range"
-        aria-label="Moment"
+        aria-label="Playback position"
         aria-valuetext={timeText(t)}
         min={first}
         max={last}
@@ -111,7 +111,7 @@ const Track = ({ model }: { model: ViewModel }) => {
   );
 };
 
-/** Buttons that save the journal and copy a link. */
+/** Buttons to save the journal and to copy a link to the current point in time. */
 const Keep = ({ model }: { model: ViewModel }) => {
   const save = async () => {
     const moment = model.moment.value;
@@ -137,17 +137,21 @@ const Keep = ({ model }: { model: ViewModel }) => {
       () => false,
     );
     const text = isCopied
-      ? 'The link to this moment was copied.'
-      : 'The page’s address is now a link to this moment.';
+      ? 'Copied a link to this point in time.'
+      : 'The URL in the address bar now links to this point in time.';
     model.notice.value = { text, isBad: false };
   };
   return (
     <div class="keep">
-      <button type="button" title="Save the journal as JSON lines" onClick={() => void save()}>
+      <button type="button" title="Save the journal as JSON Lines" onClick={() => void save()}>
         Save
       </button>
       {model.source.linkTo && (
-        <button type="button" title="Copy a link to this moment" onClick={() => void share()}>
+        <button
+          type="button"
+          title="Copy a link to this point in time"
+          onClick={() => void share()}
+        >
           Link
         </button>
       )}

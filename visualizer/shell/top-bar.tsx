@@ -1,6 +1,6 @@
 /**
- * The top bar: the district, its nodes and leader, the choice of another source, the theme, and the
- * shortcuts.
+ * The top bar: a summary of the district, its nodes and its leader, followed by the source menu,
+ * the theme switch and the list of keyboard shortcuts.
  */
 
 import { LogError } from '../../integrations/event-log/log-error.ts';
@@ -36,8 +36,8 @@ export const TopBar = ({ model, go, open }: Props) => (
     <SourceMenu model={model} go={go} open={open} />
     <button
       type="button"
-      title={`Colours: ${theme.value}`}
-      aria-label={`Colours: ${theme.value}`}
+      title={`Theme: ${theme.value}`}
+      aria-label={`Theme: ${theme.value}`}
       onClick={turnTheme}
     >
       <Icon name={theme.value} />
@@ -56,7 +56,10 @@ export const TopBar = ({ model, go, open }: Props) => (
   </header>
 );
 
-/** More intersections under orders than this are counted. */
+/**
+ * Maximum number of overridden intersections that are listed by name. Above this, only the count is
+ * shown.
+ */
 const NAMED_MAX = 3;
 
 const Summary = ({ model }: { model: ViewModel }) => {
@@ -64,10 +67,10 @@ const Summary = ({ model }: { model: ViewModel }) => {
   const moment = model.slow.value;
   if (!moment) return <p class="summary">{link.state === 'connecting' ? 'Connecting …' : ''}</p>;
   const { district } = moment;
-  // Event logs tell nothing of nodes.
+  // Controller event logs contain no information about nodes.
   if (model.source.logged) return <p class="summary">{district.name}</p>;
   const leader = leaderOf(district);
-  // What several nodes say of the same thing is one alarm.
+  // When several nodes report the same alarm about the same subject, count it once.
   const alarms = new Set(district.alarms.map(({ alarm, about, node }) => alarm + (about ?? node)));
   const ordered = [...new Set(standingOrders(district).map((order) => order.intersection))].sort();
   const up = [...district.nodes.values()].filter(({ standing }) => standing === 'up').length;
@@ -78,23 +81,23 @@ const Summary = ({ model }: { model: ViewModel }) => {
         {up} of {district.nodes.size} nodes
       </span>
       <span class={leader ? 'fact leader' : 'fact warn'} data-leader={leader?.node ?? ''}>
-        {leader ? `★ ${leader.node} leads, term ${leader.term}` : '… no leader'}
+        {leader ? `★ leader ${leader.node}, term ${leader.term}` : '… no leader'}
       </span>
       {alarms.size > 0 && <span class="fact warn">alarms: {alarms.size}</span>}
       {ordered.length > 0 && (
         <span class="fact warn">
-          by order: {ordered.length > NAMED_MAX ? ordered.length : ordered.join(', ')}
+          overrides: {ordered.length > NAMED_MAX ? ordered.length : ordered.join(', ')}
         </span>
       )}
     </p>
   );
 };
 
-/** Opens a journal, or event logs together with their detector table. */
+/** Opens a journal file, or a set of event logs together with their detector table. */
 const openFiles = async (files: readonly File[]): Promise<Source> => {
   const [file] = files;
   if (!file || files.reduce((sum, { size }) => sum + size, 0) > FILE_BYTES_MAX) {
-    throw new Error('it is too large for a page');
+    throw new Error('the input is too large to open in the browser');
   }
   if (files.length > 1 || !isObject(await file.slice(0, 100).arrayBuffer())) {
     const source = await openEventLogs(files);
@@ -105,7 +108,9 @@ const openFiles = async (files: readonly File[]): Promise<Source> => {
   return new FileSource(file.name, readJournal(text, file.name));
 };
 
-/** Whether a file begins with `{`, after a byte order mark and white space, in UTF-8 or UTF-16. */
+/**
+ * True if the file starts with `{` in UTF-8 or UTF-16, ignoring any byte order mark and whitespace.
+ */
 const isObject = (head: ArrayBuffer): boolean => {
   const ignored = [0, 9, 10, 13, 32, 0xef, 0xbb, 0xbf, 0xfe, 0xff];
   return [...new Uint8Array(head)].find((byte) => !ignored.includes(byte)) === 0x7b;
@@ -130,9 +135,9 @@ const SourceMenu = ({ model, go, open }: Props) => {
     } catch (error) {
       const names = files.map(({ name }) => name);
       const { message } = error as Error;
-      // A `LogError` already names the file.
+      // The message of a `LogError` already includes the file name.
       const text =
-        error instanceof LogError ? message : `${names.join(', ')} cannot be shown: ${message}`;
+        error instanceof LogError ? message : `Cannot open ${names.join(', ')}: ${message}`;
       model.notice.value = { text, isBad: true };
     }
   };
@@ -147,8 +152,8 @@ const SourceMenu = ({ model, go, open }: Props) => {
         }}
       >
         <option value="">{title}</option>
-        {isServedLive() && kind !== 'live' && <option value="live">The live district</option>}
-        <optgroup label="Simulated in this page">
+        {isServedLive() && kind !== 'live' && <option value="live">Live district</option>}
+        <optgroup label="Simulated in the browser">
           {Object.entries(districts).map(([name, district]) => (
             <option key={name} value={name}>
               {district.title}
@@ -156,7 +161,7 @@ const SourceMenu = ({ model, go, open }: Props) => {
           ))}
         </optgroup>
       </select>
-      <label class="button" title="Open a journal, or event logs of controllers">
+      <label class="button" title="Open a journal or controller event logs">
         Open
         <input
           type="file"

@@ -1,14 +1,18 @@
-/** A link to a moment of a city: its seed, its district, the time, and the actions so far. */
+/**
+ * Encodes and decodes shareable links to a point in a simulation. A link contains the seed, the
+ * district, the time and the actions performed so far.
+ */
 import type { CityPlan, PastAction } from './city-messages.ts';
 import { isDistrictName } from './districts.ts';
 
 /**
- * The longest run before a page shows something, whatever a link asks for. In virtual milliseconds.
+ * Maximum virtual time that a link can fast-forward before the web UI displays the simulation.
+ * Larger values are clamped.
  */
 const UNTIL_MS_MAX = 3_600_000;
 const SEED = 7;
 
-/** Reads a link. Invalid parts are replaced by defaults. */
+/** Parses the query string of a link. Invalid parameters are replaced by their defaults. */
 export const cityPlan = (query: URLSearchParams): CityPlan => {
   const number = (name: string, otherwise: number, most: number) => {
     const value = Number(query.get(name) ?? otherwise);
@@ -23,7 +27,7 @@ export const cityPlan = (query: URLSearchParams): CityPlan => {
   };
 };
 
-/** Writes the query of a link. */
+/** Formats the query string of a link. */
 export const cityQuery = ({ seed, district, untilMs, done }: CityPlan): string =>
   new URLSearchParams({
     district,

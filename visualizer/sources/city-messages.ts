@@ -1,4 +1,4 @@
-/** The messages between the page and the worker that runs a city. */
+/** The messages between the web UI's main thread and the worker that runs the simulation. */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
@@ -6,8 +6,8 @@ import type { Opening } from '../model/snapshot.ts';
 import type { DistrictName } from './districts.ts';
 
 /**
- * An action and its time. A run depends on these, the seed and the district alone. The names of the
- * fields are part of shared links.
+ * An action and the time at which it was performed. A run is fully determined by these actions, the
+ * seed and the district. The field names are part of the shared link format.
  */
 export interface PastAction {
   readonly atMs: number;
@@ -18,8 +18,8 @@ export interface CityPlan {
   readonly seed: number;
   readonly district: DistrictName;
   /**
-   * How far the city runs before the page shows it. Past actions are repeated on the way. In
-   * virtual milliseconds.
+   * Virtual time to fast-forward to before the simulation is displayed, in milliseconds. Past
+   * actions are replayed along the way.
    */
   readonly untilMs: number;
   readonly done: readonly PastAction[];
@@ -27,21 +27,21 @@ export interface CityPlan {
 
 export type ToCity =
   | { readonly kind: 'begin'; readonly plan: CityPlan }
-  /** Advances virtual time by so much. Answered by `ran`. */
+  /** Advances virtual time by `ms`. The response is `ran`. */
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'act'; readonly ticket: number; readonly action: Action }
-  /** Asks for the context of a machine. Answered by `looked`. */
+  /** Requests the context of a machine. The response is `looked`. */
   | {
       readonly kind: 'look';
       readonly ticket: number;
       readonly node: string;
       readonly machine: string;
     }
-  /** Asks when the signals of a node will change. Answered by `looked`. */
+  /** Requests the signal forecast of a node. The response is `looked`. */
   | { readonly kind: 'forecast'; readonly ticket: number; readonly node: string }
-  /** Asks for the contents of one message. Answered by `looked`. */
+  /** Requests the contents of one message. The response is `looked`. */
   | { readonly kind: 'read'; readonly ticket: number; readonly key: string }
-  /** Asks for the contents of all messages. Answered by `looked`. */
+  /** Requests the contents of all cached messages. The response is `looked`. */
   | { readonly kind: 'readAll'; readonly ticket: number };
 
 export type FromCity =
@@ -50,7 +50,7 @@ export type FromCity =
       readonly kind: 'ran';
       readonly nowMs: number;
       readonly lines: readonly JournalLine[];
-      /** An invariant was violated, and the city has stopped. */
+      /** Set if an invariant was violated, which stops the simulation. */
       readonly violation?: string;
     }
   | {

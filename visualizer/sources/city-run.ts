@@ -1,11 +1,11 @@
 /**
- * A simulated city that runs in small pieces, in virtual time that the caller advances. It is the
- * city of `simulation/`, with the machines that run in a real node. It does not depend on a worker,
- * so tests use it as it is.
+ * Runs a simulation in small steps of virtual time, under the caller's control. It uses the
+ * simulator in `simulation/`, with the same machines as a production node. It does not depend on a
+ * worker, so tests can use it directly.
  *
- * A run depends on the seed, the district and the actions alone. An action happens between two
- * pieces, so repeating it at the same virtual instant gives the same run. That is why a link can
- * lead to a moment.
+ * A run is fully determined by the seed, the district and the actions. Actions are applied between
+ * steps, so replaying them at the same virtual times reproduces the run. This makes it possible to
+ * link to a point in time.
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -24,16 +24,19 @@ import { Contents } from './message-contents.ts';
 
 type Concern = Parameters<ReturnType<City['place']>['stateOf']>[0];
 
-/** The clocks of a few hosts, with the offsets and drifts of good crystals. */
+/** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
-/** The start time and the step of the traffic model. No signal is green before that time. */
+/** Start time and step size of the traffic model. No signal is green before the start time. */
 const TRAFFIC_FROM_MS = 5000;
 const TRAFFIC_MS = 1000;
-/** The city has been without signals for so long, so that nobody looks at empty streets. */
+/**
+ * Warm-up period during which vehicles queue before the signals start, so that the streets are not
+ * empty at first.
+ */
 const WAITED_S = 40;
 /**
- * Up to so many intersections, a page is fast enough for actuated control, which plans every
- * second.
+ * Maximum number of intersections for which the browser is fast enough to run actuated control,
+ * which replans every second.
  */
 const SENSED_MAX = 50;
 
@@ -93,20 +96,20 @@ export class CityRun {
     return this.#city.now();
   }
 
-  /** The first violation of an invariant, if there is one. The city has stopped then. */
+  /** The first invariant violation, if any. A violation stops the simulation. */
   get violation(): string | undefined {
     const [first] = this.#city.violations;
     return first && JSON.stringify(first);
   }
 
-  /** The lines since the last call. */
+  /** Returns the journal lines produced since the previous call. */
   take(): JournalLine[] {
     const lines = this.#lines;
     this.#lines = [];
     return lines;
   }
 
-  /** Advances virtual time to an instant. */
+  /** Advances virtual time to `untilMs`. */
   async run(untilMs: number): Promise<void> {
     if (!this.#life && untilMs >= TRAFFIC_FROM_MS) {
       await this.#city.run(TRAFFIC_FROM_MS);
@@ -115,31 +118,36 @@ export class CityRun {
     await this.#city.run(untilMs);
   }
 
-  /** The context of a node's machine, if the node runs. Contexts are plain JSON. */
+  /**
+   * Returns the context of a node's machine as plain JSON, or undefined if the node is not running.
+   */
   contextOf(node: string, machine: string): unknown {
     if (!this.#city.ids.includes(node)) return undefined;
     return this.#city.place(node).stateOf(machine as Concern)?.context;
   }
 
-  /** When the signals of a node will change; null while that is not known. */
+  /** Returns the signal forecast of a node, or null if none is available. */
   forecastOf(node: string): GroupForecast[] | null {
     return this.#city.ids.includes(node) ? this.#city.place(node).forecast() : null;
   }
 
-  /** The contents of a message, by sender and id, if they are still kept. */
+  /**
+   * Returns the contents of a message, if still cached. `key` consists of the sender and the
+   * message id.
+   */
   contentsOf(key: string): object | undefined {
     return this.#contents.of(key);
   }
 
-  /** The contents of all kept messages, by sender and id. */
+  /** Returns the contents of all cached messages, keyed by sender and message id. */
   allContents(): (readonly [string, object])[] {
     return this.#contents.all();
   }
 
-  /** Performs an action now; throws when its node does not exist. */
+  /** Performs an action at the current virtual time. Throws if the target node does not exist. */
   act(action: Action): void {
     if ('node' in action && !this.#city.ids.includes(action.node)) {
-      throw new Error(`no node ${action.node}`);
+      throw new Error(`unknown node ${action.node}`);
     }
     const doing = this.#actions[action.kind] as (action: Action) => void;
     doing(action);
@@ -178,16 +186,16 @@ export class CityRun {
     this.#city.at(nowMs + TRAFFIC_MS, this.#letTrafficPass);
   };
 
-  /** Changes of the traffic are noted in the journal too. */
+  /** Writes a note to the journal. Used to record changes in traffic demand. */
   #note(message: string): void {
     const t = Math.floor(this.#city.now());
     this.#lines.push({ t, node: 'city', kind: 'error', message });
   }
 
-  /** A running node proposes the calls, as an operator's command would. */
+  /** Proposes the preemption calls through a running node, as an operator command would. */
   #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
     const [asker] = this.#city.running();
-    if (asker === undefined) throw new Error('no node runs that could be asked');
+    if (asker === undefined) throw new Error('no node is running to accept the preemption request');
     for (const leg of legsOf(this.#city.district, route, forS))
       this.#city.place(asker).propose(callOf(leg));
   }

@@ -1,10 +1,10 @@
 /**
- * A city in the page. The nodes run in a worker, and each animation frame advances their virtual
- * time by as much as has passed since the last one. The page asks for more only when the last piece
- * is complete. So a hidden page pauses the city, and a slow computer makes it slower but never
- * late.
+ * A journal source that simulates a district in the browser. The nodes run in a worker, and each
+ * animation frame advances their virtual time by the time elapsed since the previous frame. The
+ * next step is requested only after the previous one has completed. As a result, a hidden tab
+ * pauses the simulation, and a slow computer slows it down without building up a backlog.
  *
- * Not taken: timers in the worker, because a run could not be repeated then.
+ * Rejected alternative: timers in the worker, which would make runs non-reproducible.
  */
 
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -15,8 +15,8 @@ import { districts } from './districts.ts';
 import type { CityClock, Source, SourceListener } from './source.ts';
 
 /**
- * The most that one frame advances. On a slower page the city runs slower than it should. In
- * milliseconds.
+ * Maximum elapsed time that one animation frame accounts for. If frames take longer, the simulation
+ * runs slower than the selected speed.
  */
 const FRAME_MS_MAX = 100;
 
@@ -55,8 +55,8 @@ export class CitySource implements Source {
     this.#worker.addEventListener('message', ({ data }: MessageEvent<FromCity>) =>
       this.#hear(data),
     );
-    this.#worker.addEventListener('error', ({ message = 'its worker could not be loaded' }) => {
-      sink.link({ state: 'lost', why: `the city failed: ${message}` });
+    this.#worker.addEventListener('error', ({ message = 'the worker could not be loaded' }) => {
+      sink.link({ state: 'lost', why: `The simulation failed: ${message}` });
     });
     this.#tell({ kind: 'begin', plan: this.#plan });
     requestAnimationFrame(this.#frame);
@@ -136,7 +136,10 @@ export class CitySource implements Source {
       sink.lines(word.lines);
       sink.reached(word.nowMs);
       if (word.violation === undefined) return;
-      sink.link({ state: 'lost', why: `the city stands still: ${word.violation}` });
+      sink.link({
+        state: 'lost',
+        why: `The simulation stopped after an invariant violation: ${word.violation}`,
+      });
       this.close();
     } else if (word.kind === 'looked') {
       this.#looking.get(word.ticket)?.(word.context);
@@ -147,7 +150,10 @@ export class CitySource implements Source {
     }
   }
 
-  /** Asks for as much time as has passed since the last frame, once the last piece is complete. */
+  /**
+   * Advances the simulation by the time elapsed since the previous frame, once the previous step
+   * has completed.
+   */
   #frame = (atMs: number): void => {
     if (this.#isClosed) return;
     requestAnimationFrame(this.#frame);

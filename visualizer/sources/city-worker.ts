@@ -1,14 +1,13 @@
 /**
- * The worker that runs a city. It handles messages in their order, and advances no time by itself.
+ * The web worker that runs the simulation. It handles messages in order, and advances virtual time
+ * only on request.
  */
 
 import type { CityPlan, FromCity, ToCity } from './city-messages.ts';
 import { CityRun } from './city-run.ts';
 import { districtNamed } from './districts.ts';
 
-/**
- * How much virtual time passes between two reports on the way to a link's moment. In milliseconds.
- */
+/** Virtual time between progress reports while fast-forwarding to the time in a link. */
 const PIECE_MS = 1000;
 
 const tell = (word: FromCity) => postMessage(word);
@@ -28,7 +27,7 @@ const begin = async (plan: CityPlan): Promise<void> => {
     await passTo(run, atMs);
     run.act(deed);
   }
-  // Times of lines are whole milliseconds, so the last one must be complete.
+  // Journal timestamps are whole milliseconds, so run to the end of the target millisecond.
   await passTo(run, plan.untilMs > 0 ? Math.floor(plan.untilMs) + 1 : 0);
   tell(ran(run));
 };
@@ -76,7 +75,7 @@ const hear = async (word: ToCity): Promise<void> => {
   }
 };
 
-// One message after the other, because nothing may change a city while it runs.
+// Handle messages sequentially, because the simulation must not be modified during a step.
 let last = Promise.resolve();
 addEventListener('message', ({ data }: MessageEvent<ToCity>) => {
   last = last.then(() => hear(data));

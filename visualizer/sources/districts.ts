@@ -13,12 +13,12 @@ const parseDistrict = (file: unknown): District => {
 };
 
 export const districts = {
-  town9: { title: 'Town of 9', create: () => town(9) },
-  arterial: { title: 'Arterial of 6', create: () => parseDistrict(arterial) },
+  town9: { title: 'Town (9 intersections)', create: () => town(9) },
+  arterial: { title: 'Arterial (6 intersections)', create: () => parseDistrict(arterial) },
   shared: { title: 'One shared intersection', create: () => parseDistrict(shared) },
-  town25: { title: 'Town of 25', create: () => town(25) },
-  town100: { title: 'Town of 100', create: () => town(100) },
-  town200: { title: 'Town of 200', create: () => town(200) },
+  town25: { title: 'Town (25 intersections)', create: () => town(25) },
+  town100: { title: 'Town (100 intersections)', create: () => town(100) },
+  town200: { title: 'Town (200 intersections)', create: () => town(200) },
 };
 
 export type DistrictName = keyof typeof districts;

@@ -1,7 +1,7 @@
 /**
- * Event logs of controllers, of any make, as a journal: what their lamps showed. Each cabinet is an
- * intersection and each phase a signal group. When vehicles came, by their
- * detectors, and why greens ended is kept beside it.
+ * Converts controller event logs from any vendor into a journal of lamp states. Each cabinet
+ * becomes an intersection and each phase becomes a signal group. Vehicle arrivals from detectors
+ * and green termination reasons are returned alongside the journal.
  */
 
 import type { Detector } from '../../integrations/event-log/detectors.ts';
@@ -35,10 +35,13 @@ const isForWalkers = (code: number) => code === WALK || code === PEDESTRIAN_CLEA
 const groupOf = ({ code, parameter }: LogEvent) =>
   isForWalkers(code) ? `${parameter} walk` : `${parameter}`;
 
-/** The map has no places of cabinets, so they stand in a row. In metres. */
+/**
+ * Distance between cabinets on the map, in metres. Event logs contain no positions, so cabinets are
+ * drawn in a row.
+ */
 const SPACING_M = 300;
 
-/** `events` are in order of time. */
+/** Converts log events into a journal. `events` must be in chronological order. */
 export const journalOfLog = (
   name: string,
   events: readonly LogEvent[],
@@ -72,7 +75,10 @@ export const journalOfLog = (
   };
 };
 
-/** The page writes times of day as the browser's clock shows them; a log has those of the cabinet. */
+/**
+ * Shifts a log timestamp so that the web UI, which formats times in the browser's time zone,
+ * displays the cabinet's local time.
+ */
 const localTime = (at: number): number => at + new Date(at).getTimezoneOffset() * 60_000;
 
 const byNumber = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });

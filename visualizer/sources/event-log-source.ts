@@ -1,4 +1,4 @@
-/** Opens event logs of controllers, and the table of their detectors, from the user's files. */
+/** Opens controller event logs and their detector table from files that the user selects. */
 import type { Detector } from '../../integrations/event-log/detectors.ts';
 import { detectorsIn } from '../../integrations/event-log/formats/detector-table.ts';
 import { readerFor } from '../../integrations/event-log/formats/log-format.ts';
@@ -9,12 +9,15 @@ import { compareEvents, type LogEvent } from '../../integrations/event-log/log-e
 import { journalOfLog } from './event-log-journal.ts';
 import { FileSource } from './file-source.ts';
 
-/** A table of detectors is shorter, even that of a city. In bytes. */
+/** Maximum size of a detector table, in bytes. Even the table for a whole city is smaller. */
 const DETECTORS_BYTES_MAX = 2_000_000;
-/** A day of a busy cabinet has a quarter of a million. */
+/** Maximum number of events to load. A busy cabinet logs about 250,000 events per day. */
 const EVENTS_MAX = 2_000_000;
 
-/** Throws an error that says what to do. */
+/**
+ * Opens event logs as a journal source. Throws an error with a user-facing message if they cannot
+ * be loaded.
+ */
 export const openEventLogs = async (files: readonly File[]): Promise<FileSource> => {
   const detectors: Detector[] = [];
   const events: LogEvent[] = [];
@@ -27,17 +30,17 @@ export const openEventLogs = async (files: readonly File[]): Promise<FileSource>
     }
     for (const event of await eventsIn(source)) events.push(event);
     if (events.length > EVENTS_MAX) {
-      throw new Error('it has too many events for a page; open fewer hours at once');
+      throw new Error('too many events to open in the browser; select fewer hours at a time');
     }
   }
-  if (events.length === 0) throw new Error('it has no events');
+  if (events.length === 0) throw new Error('no events found');
   events.sort(compareEvents);
   const name = files.map((file) => file.name).join(', ');
   const { opening, logged } = journalOfLog(name, events, detectors);
   return new FileSource(name, opening, logged);
 };
 
-/** Undefined if the file is no table of detectors. */
+/** Parses a detector table. Returns undefined if the file is not a detector table. */
 const detectorsOf = async (source: LogSource): Promise<Detector[] | undefined> => {
   if (source.byteLength > DETECTORS_BYTES_MAX) return undefined;
   try {
@@ -50,7 +53,7 @@ const detectorsOf = async (source: LogSource): Promise<Detector[] | undefined> =
 
 const eventsIn = async (source: LogSource): Promise<LogEvent[]> => {
   const read = await readerFor(source);
-  // A log that names no cabinet is of the one in the name of its file.
+  // If a log does not identify its cabinet, the file name is used as the cabinet id.
   const context = { device: source.name.replace(/\.\w+$/, ''), note: () => {} };
   return inProvenOrder(async (dateOrder) => {
     const events: LogEvent[] = [];
@@ -61,7 +64,7 @@ const eventsIn = async (source: LogSource): Promise<LogEvent[]> => {
   }).then(({ found }) => found);
 };
 
-/** Controllers compress with zlib, people with gzip. */
+/** Decompresses a file if necessary. Controllers use zlib, while users typically use gzip. */
 const unpacked = async (file: File): Promise<ArrayBuffer> => {
   const [first = 0, second = 0] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   const isZlib = first === 0x78 && (first * 256 + second) % 31 === 0;

@@ -1,7 +1,7 @@
 /**
- * A journal from a file: JSON lines, as `--json` prints them or as the page saved them. A saved
- * journal begins with a snapshot. In others, the streets come from the log, as far as it contains
- * them.
+ * A journal source that reads a JSON Lines file, as printed by `--json` or saved by the web UI. A
+ * saved journal starts with a snapshot. For other journals, the street layout is reconstructed from
+ * whatever replicated log entries they contain.
  */
 
 import { InputDecoder } from '../../protocol/input-text.ts';
@@ -11,18 +11,18 @@ import { emptyView, type Streets } from '../model/district-view.ts';
 import type { Opening } from '../model/snapshot.ts';
 import type { LoggedPhases, Source, SourceListener } from './source.ts';
 
-/** The largest file that a page can hold. In bytes. */
+/** Maximum size of a file that the web UI can load, in bytes. */
 export const FILE_BYTES_MAX = 512 * 1024 * 1024;
 
 /**
- * The text of a saved journal. `>` of Windows PowerShell saves UTF-16. A journal whose writer was
- * killed may end within a character, which is left out.
+ * Decodes a journal file to text. Supports UTF-16, which the `>` operator of Windows PowerShell
+ * produces. An incomplete final character, left by a writer that was killed, is dropped.
  */
 export const decodeJournal = (bytes: Uint8Array): string => new InputDecoder().write(bytes);
 
 /**
- * Parses a journal. Throws an error that names the first invalid line. A last line that is cut off,
- * because its writer still runs or was killed, is left out.
+ * Parses a journal. Throws an error that identifies the first invalid line. A truncated last line
+ * is ignored, because the writer may still be running or may have been killed.
  */
 export const readJournal = (text: string, name: string): Opening => {
   const lines: JournalLine[] = [];
@@ -35,13 +35,13 @@ export const readJournal = (text: string, name: string): Opening => {
     if ('opening' in read) opening = read.opening;
     else lines.push(read);
   }
-  if (lines.length === 0) throw new Error('it holds no line');
+  if (lines.length === 0) throw new Error('the journal is empty');
   return { name, ...(opening ?? { streets: streetsIn(lines) }), lines };
 };
 
 const isCutOff = (line: string): boolean => line.startsWith('{') && !line.trimEnd().endsWith('}');
 
-/** The streets in the log of a journal, wherever they are. */
+/** Reconstructs the street layout from the replicated log events anywhere in a journal. */
 const streetsIn = (lines: readonly JournalLine[]): Streets => {
   const district = emptyView('', { intersections: [], links: [] });
   for (const line of lines) {
@@ -55,7 +55,7 @@ const readLine = (text: string, number: number): JournalLine | { opening: Openin
   try {
     value = JSON.parse(text);
   } catch {
-    throw new Error(`line ${number} is not JSON`);
+    throw new Error(`line ${number} is not valid JSON`);
   }
   if (typeof value === 'object' && value !== null) {
     if ('opening' in value) return value as { opening: Opening };
@@ -64,13 +64,16 @@ const readLine = (text: string, number: number): JournalLine | { opening: Openin
       't' in value && typeof value.t === 'number' && 'node' in value && 'kind' in value;
     if (isLine) return value as unknown as JournalLine;
   }
-  throw new Error(`line ${number} is no line of a journal: it lacks t, node or kind`);
+  throw new Error(`line ${number} is not a journal line: t, node or kind is missing`);
 };
 
-/** The contents of messages whose lines have none, by sender and id. */
+/**
+ * Message contents that are stored separately from their journal lines, keyed by sender and message
+ * id.
+ */
 export type SaidContents = ReadonlyMap<string, object>;
 
-/** The text of a journal, as `readJournal` reads it. */
+/** Serialises a journal in the format that `parseJournal` reads. */
 export const journalText = (
   { lines = [], ...opening }: Opening,
   contents: SaidContents = new Map(),
@@ -86,7 +89,7 @@ export const journalText = (
 export class FileSource implements Source {
   readonly kind = 'file';
   readonly title: string;
-  readonly readOnly = 'a saved journal cannot be changed';
+  readonly readOnly = 'a saved journal cannot be modified';
   readonly logged?: LoggedPhases;
   readonly #opening: Opening;
 

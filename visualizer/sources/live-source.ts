@@ -1,14 +1,15 @@
 /**
- * A live district, streamed by `greenwave up` or `greenwave watch`. A lost connection is opened
- * again, and the server's new snapshot replaces everything before.
+ * A journal source for a live district, streamed by `greenwave up` or `greenwave watch`. It
+ * reconnects when the connection is lost, and the server's new snapshot then replaces all earlier
+ * data.
  */
 import type { Action, ActionKind } from '../model/actions.ts';
 import { type PageMessage, type ServerMessage, STREAM_PATH } from '../model/stream-messages.ts';
 import type { Source, SourceListener } from './source.ts';
 
-/** How long until a lost connection is opened again. In milliseconds. */
+/** Delay before reconnecting after the connection is lost. */
 const AGAIN_MS = 1_000;
-const NO_TOKEN = 'open the page by the address that greenwave up printed: it carries the token';
+const NO_TOKEN = 'open the URL printed by greenwave up, which contains the access token';
 
 export class LiveSource implements Source {
   readonly kind = 'live';
@@ -45,7 +46,7 @@ export class LiveSource implements Source {
       for (const answer of this.#waiting.values()) answer('the connection was lost');
       this.#waiting.clear();
       if (this.#isClosed) return;
-      const why = reason === '' ? `nobody answers at ${this.#host} (${code})` : reason;
+      const why = reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
       sink.link({ state: 'lost', why });
       setTimeout(() => this.#isClosed || this.open(sink), AGAIN_MS);
     });
@@ -66,7 +67,7 @@ export class LiveSource implements Source {
     const socket = this.#socket;
     if (socket?.readyState !== WebSocket.OPEN) return Promise.reject(new Error('not connected'));
     const ticket = ++this.#tickets;
-    // The action is sent without a token too, because it is the server that rejects it.
+    // Send the action even without a token, because authorisation is the server's responsibility.
     const word: PageMessage = { kind: 'act', ticket, token: this.#token ?? '', action };
     socket.send(JSON.stringify(word));
     return new Promise((resolve, reject) => {

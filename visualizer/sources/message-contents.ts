@@ -1,16 +1,17 @@
 /**
- * The contents of a city's latest messages. They stay in the worker until somebody asks for them,
- * because passing them on with each line would cost more than the city itself.
+ * Caches the contents of a simulation's most recent messages. The contents stay in the worker until
+ * they are requested, because posting them with every journal line would cost more than the
+ * simulation itself.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
-/** How many messages are kept: some minutes of a town. */
+/** Maximum number of cached messages: a few minutes' worth for a generated district. */
 const MESSAGES_MAX = 20_000;
 
 export class Contents {
   readonly #kept = new Map<string, object>();
 
-  /** Keeps the contents of a line's message, and returns the line without them. */
+  /** Caches the message contents of a journal line, and returns the line without them. */
   without(line: JournalLine): JournalLine {
     if (line.kind !== 'said' || line.contents === undefined) return line;
     const { contents, ...rest } = line;
@@ -22,7 +23,7 @@ export class Contents {
     return rest;
   }
 
-  /** Everything that is kept, by sender and id. */
+  /** Returns all cached contents, keyed by sender and message id. */
   all(): (readonly [string, object])[] {
     return [...this.#kept];
   }

@@ -1,6 +1,6 @@
 /**
- * Which source the page shows: read from its address, and from the mark that a server of a live
- * district sets.
+ * Determines which source the web UI displays, based on its URL and on the meta tag that the server
+ * of a live district sets.
  */
 
 import { cityPlan } from './city-link.ts';
@@ -13,7 +13,7 @@ export type SourceAddress =
   | { readonly kind: 'city'; readonly plan: CityPlan }
   | { readonly kind: 'live'; readonly host: string; readonly token: string | undefined };
 
-/** The token is kept for this browser tab only. */
+/** Key of the access token in `sessionStorage`, which limits the token to this browser tab. */
 const TOKEN_KEY = 'greenwave-token';
 
 export const sourceAt = (address: SourceAddress): Source =>
@@ -22,8 +22,8 @@ export const sourceAt = (address: SourceAddress): Source =>
     : new LiveSource(address.host, address.token);
 
 /**
- * The live district of the page's server; without one, or when the address names a district, a
- * city.
+ * Selects the live district if the server streams one. Selects a simulation if it does not, or if
+ * the URL has a `district` parameter.
  */
 export const sourceAddressOf = (address: Location): SourceAddress => {
   const query = new URLSearchParams(address.search);
@@ -32,20 +32,21 @@ export const sourceAddressOf = (address: Location): SourceAddress => {
     : { kind: 'city', plan: cityPlan(query) };
 };
 
-/** The live district that the page's server streams. */
+/** Returns the address of the live district that the web UI's server streams. */
 export const liveAddress = (address: Location): SourceAddress => ({
   kind: 'live',
   host: address.host,
   token: tokenOf(address),
 });
 
-/** Whether the page's server streams a live district. */
+/** True if the web UI's server streams a live district. */
 export const isServedLive = (): boolean =>
   document.querySelector<HTMLMetaElement>('meta[name=greenwave]')?.content === 'live';
 
 /**
- * The part behind `#` is sent to no server. The token is removed from the address all the same, so
- * that nobody shares it.
+ * Returns the access token from the URL fragment or from `sessionStorage`. Browsers never send the
+ * fragment to a server, but the token is still removed from the URL so that users do not share it
+ * by accident.
  */
 const tokenOf = ({ hash, pathname, search }: Location): string | undefined => {
   const given = new URLSearchParams(hash.slice(1)).get('token');

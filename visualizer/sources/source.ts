@@ -1,4 +1,6 @@
-/** The interface of a source of journal lines: a city in the page, a live district, or a file. */
+/**
+ * The interface for sources of journal lines: an in-browser simulation, a live district or a file.
+ */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -8,63 +10,78 @@ import type { Opening } from '../model/snapshot.ts';
 
 export type Link =
   | { readonly state: 'connecting' | 'open' | 'ended' }
-  /** Disconnected for now; `why` is a text for people. The source tries again. */
+  /**
+   * The source is disconnected, and `reason` is a human-readable explanation. A live source
+   * reconnects automatically.
+   */
   | { readonly state: 'lost'; readonly why: string };
 
-/** What a source reports. `began` comes first, and again when the source starts over. */
+/**
+ * Callbacks that a source invokes. `onSnapshot` is called first, and again whenever the source
+ * restarts.
+ */
 export interface SourceListener {
   began(opening: Opening): void;
   lines(lines: readonly JournalLine[]): void;
-  /** The present time, when no line contains it. In milliseconds. */
+  /** Reports the current time in milliseconds, which may be later than the last journal line. */
   reached(atMs: number): void;
   link(link: Link): void;
 }
 
-/** The virtual time of a city in the page. */
+/** Controls the virtual time of an in-browser simulation. */
 export interface CityClock {
-  /** Virtual seconds a second; 0 pauses. */
+  /** Sets the speed in virtual seconds per real second. A speed of 0 pauses the simulation. */
   setSpeed(times: number): void;
-  /** Advances virtual time once. In milliseconds. */
+  /** Advances virtual time by a single step of `ms` milliseconds. */
   step(ms: number): void;
 }
 
-/** Of each signal group, in order of time. */
+/** Event log data for one signal group, in chronological order. */
 export interface LoggedPhase {
-  /** When its detectors saw vehicles come. */
+  /** Times at which the signal group's detectors registered vehicle arrivals. */
   readonly arrivals: readonly number[];
-  /** Why its greens ended. */
+  /** Termination reasons of the signal group's greens. */
   readonly ends: readonly GreenEnd[];
 }
 export type LoggedPhases = ReadonlyMap<string, ReadonlyMap<string, LoggedPhase>>;
 
 export interface Source {
   readonly kind: 'city' | 'live' | 'file';
-  /** A short name for people. */
+  /** Short display name of the source. */
   readonly title: string;
-  /** Starts reporting. Called once. */
+  /** Starts delivering data to the listener. Called once. */
   open(sink: SourceListener): void;
   close(): void;
-  /** Whether the action is possible now. */
+  /** True if the source currently supports this kind of action. */
   can(kind: ActionKind): boolean;
-  /** Why no actions are possible, if so. */
+  /** The reason why actions are disabled, or undefined if they are allowed. */
   readonly readOnly: string | undefined;
-  /** Performs an action. Rejects with an error that says why not. */
+  /** Performs an action. On failure, rejects with an error that gives the reason. */
   act(action: Action): Promise<void>;
-  /** Only a city in the page has one. */
+  /** The virtual clock. Present only for an in-browser simulation. */
   readonly pump?: CityClock;
   /**
-   * The present context of a node's machine, where the machines run in the page. Journals contain
-   * no contexts, which would be most of their size.
+   * Returns the current context of a node's machine. Available only for an in-browser simulation:
+   * journals omit contexts, which would dominate their size.
    */
   contextOf?(node: string, machine: string): Promise<unknown>;
-  /** When the signals of a node will change, where the machines run in the page. */
+  /** Returns the signal forecast of a node. Available only for an in-browser simulation. */
   forecastOf?(node: string): Promise<readonly GroupForecast[] | null>;
-  /** The contents of a message, by sender and id, where they are kept outside the journal. */
+  /**
+   * Returns the contents of a message by sender and message id, for sources that store contents
+   * outside the journal.
+   */
   contentsOf?(key: string): Promise<object | undefined>;
-  /** The contents of all messages, by sender and id, for a journal that is saved. */
+  /**
+   * Returns the contents of all messages, keyed by sender and message id, for inclusion in a saved
+   * journal.
+   */
   allContents?(): Promise<ReadonlyMap<string, object>>;
-  /** What event logs of controllers tell beside their lamps, by signal group and intersection. */
+  /**
+   * Vehicle arrivals and green terminations from controller event logs, keyed by intersection and
+   * then by signal group.
+   */
   readonly logged?: LoggedPhases;
-  /** A link to an instant that others can open, if there can be one. */
+  /** Returns a shareable URL for a point in time. Present only if the source supports links. */
   linkTo?(atMs: number): string;
 }

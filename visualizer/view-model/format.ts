@@ -1,9 +1,15 @@
-/** Times and numbers as the page writes them. */
+/** Formats times and numbers for the web UI. */
 
-/** A later time is a real date. A city's time begins at 0. */
+/**
+ * Timestamps at or above this threshold are Unix times. Smaller ones are simulation times, which
+ * start at 0.
+ */
 const EPOCH_MS = 1e11;
 
-/** The local time of day, `12:07:31.250`; in a city, the time since it began. */
+/**
+ * Formats a timestamp as a local time of day, such as `12:07:31.250`, or as the elapsed time in a
+ * simulation.
+ */
 export const timeText = (t: number): string => {
   if (t >= EPOCH_MS) {
     const date = new Date(t);
@@ -16,9 +22,12 @@ export const timeText = (t: number): string => {
   return `${clock}.${String(Math.floor(t % 1000)).padStart(3, '0')}`;
 };
 
-/** The end of an order: `17:30`, with the date on another day; in a city, the time since it began. */
+/**
+ * Formats the expiry time of an override, such as `until 17:30`, adding the date if it is not
+ * today. In a simulation, uses the elapsed time.
+ */
 export const endText = (untilMs: number | undefined, t: number): string => {
-  if (untilMs === undefined) return 'until another order';
+  if (untilMs === undefined) return 'until further notice';
   if (untilMs < EPOCH_MS) return `until ${timeText(untilMs).slice(0, -'.000'.length)}`;
   const [end, now] = [new Date(untilMs), new Date(t)];
   const time = end.toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });

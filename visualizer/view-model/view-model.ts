@@ -1,9 +1,10 @@
 /**
- * What the page shows of a district: its journal, the moment that is shown, and the selection.
- * Views read the moment and nothing else about the district, so that all of them show the same
- * instant, live or past.
+ * The view model of the web UI: a district's journal, the displayed playback frame and the
+ * selection. Views read district data only from that frame, so they all show the same point in
+ * time, whether live or past.
  *
- * A new moment is made at most once a frame, and only when something has changed.
+ * A new playback frame is created at most once per animation frame, and only if something has
+ * changed.
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -13,16 +14,19 @@ import { History } from '../model/history.ts';
 import type { Opening } from '../model/snapshot.ts';
 import type { Link, Source, SourceListener } from '../sources/source.ts';
 
-/** An instant of the journal, and the district at that instant. */
+/** A point in time in the journal, with the district view at that time. */
 export interface Moment {
   readonly t: number;
   readonly district: DistrictView;
   readonly history: History;
-  /** It is the present, and time goes on. */
+  /** True if the frame follows the current time, rather than being paused or replayed. */
   readonly isLive: boolean;
 }
 
-/** `still`: paused at an instant. `replay`: the past runs on until it reaches the present. */
+/**
+ * The playback mode. `still` is paused at `atMs`. `replay` plays from `atMs` until it catches up
+ * with the current time.
+ */
 export type Mode =
   | { readonly kind: 'live' }
   | { readonly kind: 'still' | 'replay'; readonly atMs: number };
@@ -37,9 +41,11 @@ export interface Notice {
   readonly isBad: boolean;
 }
 
-/** How often tables and texts change, because nobody reads faster. In milliseconds. */
+/** Update interval for tables and text. Faster updates would be unreadable. */
 const SLOW_MS = 200;
-/** One step forward of a city that is paused at its present. In virtual milliseconds. */
+/**
+ * Virtual time by which a step advances a paused simulation that has no later event in its journal.
+ */
 const STEP_MS = 100;
 
 export class ViewModel implements SourceListener {
@@ -66,12 +72,14 @@ export class ViewModel implements SourceListener {
     requestAnimationFrame(this.#frame);
   }
 
-  /** The moment that is shown. It changes with every frame in which something happened. */
+  /**
+   * The displayed playback frame. Updated on every animation frame in which something has changed.
+   */
   get moment(): ReadonlySignal<Moment | undefined> {
     return this.#moment;
   }
 
-  /** The same a few times a second, for tables and texts. */
+  /** The displayed playback frame, throttled to a few updates per second for tables and text. */
   get slow(): ReadonlySignal<Moment | undefined> {
     return this.#slow;
   }
@@ -97,7 +105,7 @@ export class ViewModel implements SourceListener {
     this.#isStale = true;
   }
 
-  /** The latest instant that there is. */
+  /** Latest time for which data is available. */
   get endMs(): number {
     return Math.max(this.#reachedMs, this.#history?.lastMs ?? 0);
   }
@@ -106,13 +114,13 @@ export class ViewModel implements SourceListener {
     this.#go({ kind: 'live' });
   }
 
-  /** Pauses at an instant, by default at the one that is shown. */
+  /** Pauses playback at `atMs`, which defaults to the displayed time. */
   pause(atMs: number = this.#moment.value?.t ?? this.endMs): void {
     const first = this.#history?.firstMs ?? 0;
     this.#go({ kind: 'still', atMs: Math.min(Math.max(atMs, first), this.endMs) });
   }
 
-  /** Continues from the instant that is shown. */
+  /** Resumes playback from the displayed time. */
   play(): void {
     const { value: mode } = this.mode;
     if (mode.kind !== 'still') return;
@@ -125,7 +133,7 @@ export class ViewModel implements SourceListener {
     else this.pause();
   }
 
-  /** Goes to the next event, or to the one before. */
+  /** Steps to the next event, or to the previous one if `isBackward` is set. */
   step(isBack: boolean): void {
     const atMs = this.#moment.value?.t ?? this.endMs;
     this.pause(atMs);
@@ -142,13 +150,13 @@ export class ViewModel implements SourceListener {
     this.#go(this.mode.value);
   }
 
-  /** Performs an action and shows its result. */
+  /** Performs an action and displays its result as a notice. */
   async act(action: Action, done: string): Promise<void> {
     try {
       await this.source.act(action);
       this.notice.value = { text: done, isBad: false };
     } catch (error) {
-      this.notice.value = { text: `Refused: ${(error as Error).message}`, isBad: true };
+      this.notice.value = { text: `Action failed: ${(error as Error).message}`, isBad: true };
     }
   }
 
@@ -158,7 +166,7 @@ export class ViewModel implements SourceListener {
 
   #go(mode: Mode): void {
     this.mode.value = mode;
-    // A city in the page pauses while somebody looks back.
+    // An in-browser simulation is paused while the user views the past.
     this.source.pump?.setSpeed(mode.kind === 'live' ? this.speed.value : 0);
     this.#isStale = true;
   }
@@ -193,7 +201,10 @@ export class ViewModel implements SourceListener {
   }
 }
 
-/** Whether a step stops at the line: not at heartbeats and other routine. */
+/**
+ * True if stepping stops at this line. Stepping skips routine lines: messages, traffic, clock
+ * synchronisation and leases.
+ */
 const isStep = (line: JournalLine): boolean => {
   if (/^(said|heard|roads|traffic)$/.test(line.kind)) return false;
   return line.kind !== 'fact' || !/^(timekeeper|lease)\./.test(line.event.type);

@@ -1,6 +1,6 @@
 /**
- * What traffic engineers judge an approach by: arrivals on green, the length of the greens, and delay
- * (Day et al. 2014). A cycle of an approach begins when its green ends.
+ * Performance measures of an approach: arrivals on green, green duration and delay (Day et al.
+ * 2014). An approach's cycle starts at the end of its green.
  */
 import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { EndReason } from './green-ends.ts';
@@ -8,15 +8,18 @@ import type { Passage } from './passages.ts';
 
 const MINUTE_MS = 60_000;
 
-/** From the end of a green to the end of the next, or to the end of what is known. */
+/**
+ * A cycle runs from the end of one green to the end of the next, or to the end of the available
+ * data.
+ */
 export interface Cycle extends Span {
-  /** When the green began, if it has. */
+  /** Start time of the cycle's green. Undefined if the green has not started yet. */
   readonly greenMs: number | undefined;
 }
 
 export interface Arrival {
   readonly atMs: number;
-  /** Since the beginning of its cycle. */
+  /** Time since the start of the cycle in which the vehicle arrived. */
   readonly inCycleMs: number;
   readonly isOnGreen: boolean;
 }
@@ -24,10 +27,15 @@ export interface Arrival {
 export interface ApproachMeasures {
   readonly cycles: readonly Cycle[];
   readonly arrivals: readonly Arrival[];
-  /** Of all arrivals, from 0 to 1; undefined without any. */
+  /**
+   * Fraction of vehicles that arrived on green, from 0 to 1. Undefined if there were no arrivals.
+   */
   readonly onGreen: number | undefined;
   readonly greens: readonly Green[];
-  /** By minute of the time of day: the mean of those who arrived in it and have left. */
+  /**
+   * Mean delay for each minute, over the vehicles that arrived in that minute and have since
+   * departed.
+   */
   readonly delays: readonly { readonly atMs: number; readonly meanS: number }[];
   readonly meanDelayS: number | undefined;
 }
@@ -36,7 +44,10 @@ export interface Green extends Span {
   readonly endedBy?: EndReason | undefined;
 }
 
-/** `greens`: those that were shown within the span, in their order. */
+/**
+ * Computes the measures of an approach. `greens` lists the green intervals within `span`, in
+ * chronological order.
+ */
 export const measuresOf = (
   greens: readonly Green[],
   passages: readonly Passage[],

@@ -1,21 +1,25 @@
 /**
- * The approaches of an intersection: the streets on which traffic comes, with the signal groups that
- * straight traffic obeys there. Where a journal has no roads, each group of vehicles stands alone.
+ * Finds the approaches of an intersection: its incoming streets, each with the signal groups that
+ * control its through traffic. If the journal has no road data, each vehicle signal group is
+ * treated as a separate approach.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
 import { crossingsOf, direction, type Vector } from '../geometry.ts';
 import type { TrafficView } from '../traffic-view.ts';
 
-/** Heads belong to a street if they look along it within this angle. */
+/** Cosine of the maximum angle between a signal head and the street that it is assigned to. */
 const ALONG = Math.cos((50 * Math.PI) / 180);
-/** The speed limit where no link gives one: 50 km/h. In metres a second. */
+/** Speed limit used if no link specifies one: 50 km/h, in metres per second. */
 const SPEED_MPS = 13.9;
 
 export interface Approach {
   readonly name: string;
   readonly groups: readonly string[];
-  /** The numbers of its lanes in the journal's traffic lines; none where these are missing. */
+  /**
+   * Lane numbers of the approach in the journal's `traffic` lines. Empty if the journal has no road
+   * data.
+   */
   readonly lanes: readonly number[];
   readonly lengthM: number;
   readonly speedMps: number;
@@ -61,7 +65,7 @@ export const approachesOf = (
     }));
 };
 
-/** Where the road's traffic comes from, as a unit vector from the intersection. */
+/** Returns the unit vector from the intersection towards the upstream end of the road. */
 const originOf = (
   { from, towards: [x, y] = [0, 0] }: TrafficView['roads'][number],
   intersections: readonly Intersection[],
@@ -74,7 +78,7 @@ const originOf = (
 
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
-/** From 0 in the north to 2π. */
+/** Returns the bearing of a vector: the clockwise angle from north, from 0 to 2π. */
 const clockwise = ({ x, y }: Vector): number => (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
 
 const WINDS = ['north', 'north-east', 'east', 'south-east', 'south', 'south-west', 'west'];

@@ -1,6 +1,7 @@
 /**
- * Why greens ended, as split monitors show it: nobody came any more, the maximum was reached, or the
- * green was forced off, by a plan, a call, or because others were worth more.
+ * Green termination reasons, as shown by a split monitor: gap-out (no more vehicles arrived),
+ * max-out (the maximum green was reached) or force-off (by a plan, a call, or higher demand from
+ * other signal groups).
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
@@ -10,27 +11,33 @@ import type { History } from '../history.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 
-/** When a reason was reported, or logged. */
+/** A green termination reason, with the time at which it was reported or logged. */
 export interface GreenEnd {
   readonly atMs: number;
   readonly reason: EndReason;
 }
 
-/** A node reports it with the next green. In milliseconds. */
+/**
+ * Maximum delay between the end of a green and the report of its termination reason. A node reports
+ * the reason when the next green starts.
+ */
 const REPORT_MS_MAX = 30_000;
 
 export class GreenEnds {
   readonly #further = new FurtherLines();
   #ends: GreenEnd[] = [];
 
-  /** What the nodes of an intersection reported, in order of time. */
+  /**
+   * Returns the green terminations reported by the nodes of an intersection, in chronological
+   * order.
+   */
   read(history: History, intersection: Intersection, span: Span): readonly GreenEnd[] {
     const { isAnew, lines } = this.#further.read(history, [intersection], span);
     const nodes = nodesOf(intersection);
     const ends = isAnew ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
     for (const line of lines) {
       if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
-      // Rights of way at a shared intersection have fixed ends.
+      // A right of way at a shared intersection has a fixed end time, which counts as a force-off.
       const reason = isShared(intersection) ? 'forceOff' : (line.event.endedBy ?? 'forceOff');
       if (nodes.includes(line.node)) ends.push({ atMs: line.t, reason });
     }
@@ -39,7 +46,9 @@ export class GreenEnds {
   }
 }
 
-/** Why the green that ended at an instant did so: by what was told next. */
+/**
+ * Returns the termination reason of the green that ended at `endMs`, taken from the next report.
+ */
 export const reasonOf = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
   const next = ends.find(({ atMs }) => atMs >= endMs);
   return next && next.atMs - endMs <= REPORT_MS_MAX ? next.reason : undefined;

@@ -1,7 +1,7 @@
 /**
- * When vehicles came to the stop lines of an intersection, and when they passed them. A vehicle
- * arrives when it would reach the stop line if nothing held it up, as by a detector upstream that
- * knows the speed limit (Day et al. 2014). Each call continues where the last one stopped.
+ * Computes when vehicles arrived at and crossed the stop lines of an intersection. The arrival time
+ * is when a vehicle would reach the stop line in free flow, as estimated from an advance detector
+ * and the speed limit (Day et al. 2014). The journal is read incrementally.
  */
 import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
 import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
@@ -9,12 +9,17 @@ import { FurtherLines } from '../further-lines.ts';
 import type { History } from '../history.ts';
 import type { Approach } from './approaches.ts';
 
-/** Vehicles are detected so far from the stop line, or where they start if that is nearer. In metres. */
+/**
+ * Distance upstream of the stop line at which vehicles are detected, in metres. A vehicle that
+ * enters closer than this is detected where it enters.
+ */
 const SETBACK_M = 120;
 
 export interface Passage {
   readonly arrivalMs: number;
-  /** Undefined while the vehicle is still there. */
+  /**
+   * Time at which the vehicle crossed the stop line. Undefined while it is still on the approach.
+   */
   readonly leftMs: number | undefined;
 }
 
@@ -31,7 +36,7 @@ export class Passages {
   #all: Passage[][] = [];
   #open = new Map<number, Open>();
 
-  /** For each approach, who arrived within the span. */
+  /** Returns, for each approach, the passages of the vehicles that arrived within `span`. */
   read(history: History, approaches: readonly Approach[], span: Span): Passage[][] {
     const { isAnew, lines } = this.#further.read(history, [approaches], span);
     if (isAnew) {
@@ -57,7 +62,8 @@ export class Passages {
       const { lengthM, speedMps } = this.#approaches[approach] as Approach;
       const id = vehicles[k] as number;
       const known = this.#open.get(id);
-      // Who comes back by another street left between two reports, as well.
+      // A vehicle that reappears on a different approach must have left the previous one between
+      // two reports.
       if (known && known.approach !== approach) this.#end(id, known, ms);
       const one = known?.approach === approach ? known : this.#begin(id, approach);
       one.lastMs = ms;
@@ -71,7 +77,7 @@ export class Passages {
     }
   }
 
-  /** The vehicle left between its last report and this one. */
+  /** Records a vehicle's departure at the midpoint between its last report and the current one. */
   #end(id: number, { passage, lastMs }: Open, ms: number): void {
     if (passage) passage.leftMs = (lastMs + ms) / 2;
     this.#open.delete(id);

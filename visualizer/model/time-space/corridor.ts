@@ -1,42 +1,47 @@
 /**
- * Corridors: straight streets through two or more intersections, found from the links of a
- * district, and the signal groups that through traffic obeys on them in each direction.
+ * Finds the corridors of a district from its links. A corridor is a straight street through two or
+ * more intersections. For each direction, it lists the signal groups that control through traffic.
  */
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
 import { crossingsOf, direction, type Vector } from '../geometry.ts';
 
-/** A street continues where it bends by less than this angle. */
+/** Cosine of the maximum bend at which a street still counts as straight. */
 const STRAIGHT = Math.cos((50 * Math.PI) / 180);
 
-/** A stop line that through traffic passes. */
+/** A stop line on the path of through traffic. */
 export interface Stop {
   readonly intersection: Intersection;
-  /** From the first intersection of the corridor. */
+  /** Distance from the first intersection of the corridor. */
   readonly distanceM: number;
-  /** At the links' speed, from the first stop line of this direction. */
+  /** Travel time from the first stop line in this direction, at the link speeds. */
   readonly travelMs: number;
-  /** The signal groups that through traffic obeys. */
+  /** The signal groups that control through traffic. */
   readonly groups: readonly string[];
 }
 
-/** One of the two directions of a corridor. */
+/** One direction of travel along a corridor. */
 export interface Way {
-  /** The compass direction: `eastbound`. */
+  /** Compass direction of travel, such as `eastbound`. */
   readonly name: string;
   readonly stops: readonly Stop[];
-  /** The mean speed over the whole direction. In metres a second. */
+  /** Mean speed over the whole corridor in this direction, in metres per second. */
   readonly speedMps: number;
 }
 
 export interface Corridor {
   readonly id: string;
   readonly stops: readonly { readonly intersection: Intersection; readonly distanceM: number }[];
-  /** Up the diagram and down it. A one-way street has only one. */
+  /**
+   * The directions of travel, up and down the time-space diagram. A one-way street has only one.
+   */
   readonly ways: readonly Way[];
 }
 
-/** Sorted by the number of intersections, then by length, the longest first. */
+/**
+ * Returns the corridors of a district, sorted by number of intersections and then by length, both
+ * descending.
+ */
 export const corridorsOf = ({ intersections, links }: Streets): Corridor[] => {
   const known = new Map(intersections.map((one) => [one.id, one]));
   const map: Web = { known, links: linksBetween(known, links) };
@@ -83,7 +88,7 @@ const placeOf = ({ known }: Web, id: string): Vector => {
 
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
-/** Extends a path for as long as the street continues straight. */
+/** Extends a path for as long as the street continues straight ahead. */
 const extended = (map: Web, path: readonly string[]): string[] => {
   const [before = '', last = ''] = path.slice(-2);
   const heading = direction(placeOf(map, before), placeOf(map, last));
@@ -97,7 +102,10 @@ const extended = (map: Web, path: readonly string[]): string[] => {
   return best ? extended(map, [...path, best.id]) : [...path];
 };
 
-/** From west to east or from south to north, so that each corridor is found only once. */
+/**
+ * Orients a path from west to east or from south to north, so that each corridor is found only
+ * once.
+ */
 const ordered = (path: string[], known: ReadonlyMap<string, Intersection>): string[] => {
   const { x, y } = headingOf(path, known);
   const isForward = Math.abs(x) >= Math.abs(y) ? x > 0 : y > 0;
@@ -155,7 +163,8 @@ const wayAlong = (stops: Corridor['stops'], map: Web, straightOf: StraightOf): W
 };
 
 /**
- * Where traffic comes from. At the first intersection, the street is assumed to begin before it.
+ * Returns the direction from which traffic approaches the `k`-th intersection. For the first
+ * intersection, the street is assumed to extend straight back.
  */
 const comingFrom = (map: Web, ids: readonly string[], k: number): Vector => {
   const here = placeOf(map, ids[k] as string);
@@ -167,12 +176,13 @@ const comingFrom = (map: Web, ids: readonly string[], k: number): Vector => {
 interface Passing {
   readonly into: Link | undefined;
   readonly out: Link | undefined;
-  /** The groups for straight-on traffic, as far as the map tells. */
+  /** The signal groups for through traffic, as inferred from the map geometry. */
   readonly straight: readonly string[];
 }
 
 /**
- * The groups that the links name for the way through. At both ends, those for straight-on traffic.
+ * Returns the signal groups that the incoming and outgoing links specify for through traffic. At
+ * the ends of the corridor, falls back to the groups inferred from the map geometry.
  */
 const throughGroups = (intersection: Intersection, { into, out, straight }: Passing): string[] => {
   const drains = into?.toGroups;

@@ -1,22 +1,26 @@
 /**
- * Green bands: the departure times at the first intersection at which a vehicle that drives at the
- * speed of the links meets green at every intersection. Each green is moved back by the travel
- * time, and their intersection is the band. Its duration is the band's width.
+ * Computes green bands: the departure times from the first intersection for which a vehicle
+ * travelling at the link speeds arrives on green at every intersection. Each green interval is
+ * shifted back by its travel time, and the overlap of these intervals is the band. The duration of
+ * the overlap is the band's width.
  */
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { greensOf, plannedStrip, type Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { Way } from './corridor.ts';
 
-/** Narrower bands carry no vehicle, which takes about two seconds of green. In milliseconds. */
+/**
+ * Minimum width of a green band. A narrower band is unusable, because one vehicle needs about two
+ * seconds of green.
+ */
 export const BAND_MS_MIN = 1000;
 
-/** A stop line for a band: its greens, and the travel time to it. */
+/** The green intervals of a stop line, and the travel time to that stop line. */
 export interface Passage {
   readonly greens: readonly Span[];
   readonly travelMs: number;
 }
 
-/** Departures that meet green everywhere. */
+/** Returns the departure intervals for which a vehicle arrives on green at every stop line. */
 export const bandsOf = (passages: readonly Passage[], leastMs = BAND_MS_MIN): Span[] => {
   const [first, ...others] = passages.map(({ greens, travelMs }) =>
     greens.map(({ fromMs, toMs }) => ({ fromMs: fromMs - travelMs, toMs: toMs - travelMs })),
@@ -33,14 +37,17 @@ const overlaps = (some: readonly Span[], others: readonly Span[]): Span[] =>
   );
 
 export interface Reach {
-  /** Through how many stop lines the bands lead. All of them, if there is a band at all. */
+  /**
+   * Number of stop lines that the bands pass through. Covers every stop line if a full-length band
+   * exists.
+   */
   readonly stops: number;
   readonly bands: readonly Span[];
 }
 
 /**
- * The bands through all stop lines. Where there are none, those through the first ones that have a
- * common band.
+ * Returns the bands through all stop lines. If there are none, returns the bands through the
+ * longest initial run of stop lines that has one.
  */
 export const reachOf = (passages: readonly Passage[]): Reach => {
   for (let stops = passages.length; stops > 1; stops -= 1) {
@@ -51,13 +58,16 @@ export const reachOf = (passages: readonly Passage[]): Reach => {
 };
 
 export interface PlannedBand {
-  /** Through how many stop lines the band leads. */
+  /** Number of stop lines that the band passes through. */
   readonly stops: number;
-  /** The widest band in a cycle; 0 where it leads through one stop line only. In milliseconds. */
+  /**
+   * Width of the widest band in a cycle, in milliseconds. Zero if no band extends beyond the first
+   * stop line.
+   */
   readonly widthMs: number;
 }
 
-/** The band that a plan gives a direction in each cycle. */
+/** Computes the green band that a plan provides in each cycle for one direction of a corridor. */
 export const plannedBand = (way: Way, plan: Plan): PlannedBand => {
   const cycleMs = plan.cycleS * 1000;
   const longestMs = way.stops.at(-1)?.travelMs ?? 0;
@@ -67,7 +77,7 @@ export const plannedBand = (way: Way, plan: Plan): PlannedBand => {
     travelMs,
   }));
   const { stops, bands } = reachOf(passages);
-  // A group that is always green has a band of one cycle, not of the three that were examined.
+  // Cap the width at one cycle. Otherwise a permanent green would span all three examined cycles.
   const widths = bands
     .filter(({ fromMs, toMs }) => fromMs < cycleMs && toMs > 0)
     .map(({ fromMs, toMs }) => Math.min(cycleMs, toMs - fromMs));

@@ -1,6 +1,6 @@
 /**
- * The trajectories of vehicles along a corridor, for a time-space diagram. Each call continues
- * reading the journal where the last one stopped, as `LampRecording` does.
+ * Builds the trajectories of vehicles along a corridor, for a time-space diagram. The journal is
+ * read incrementally: each call resumes where the previous one stopped.
  */
 import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
 import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
@@ -10,13 +10,16 @@ import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';
 import { extend, GONE_MS, type Point } from './vehicle-line.ts';
 
-/** The points of each vehicle's line. */
+/** One polyline for each vehicle trajectory. */
 export type Lines = readonly (readonly Point[])[];
 
-/** Where a lane lies in the diagram. */
+/** Position of a lane in the time-space diagram. */
 interface LanePlace {
   readonly way: number;
-  /** Where its road begins; and 1 for up the diagram, -1 for down. */
+  /**
+   * Distance along the corridor at which the lane's road starts. `sign` is 1 for travel up the
+   * diagram and -1 for travel down.
+   */
   readonly fromM: number;
   readonly sign: 1 | -1;
 }
@@ -24,10 +27,10 @@ interface LanePlace {
 export class Trajectories {
   readonly #further = new FurtherLines();
   #lanes: (LanePlace | undefined)[] = [];
-  /** For each direction: all lines, and the current line of each vehicle. */
+  /** For each direction: all trajectories, and the current trajectory of each vehicle. */
   #lines: { readonly all: Point[][]; readonly open: Map<number, Point[]> }[] = [];
 
-  /** The lines of each direction within a span. */
+  /** Returns the trajectories within `span` for each direction of the corridor. */
   read(history: History, corridor: Corridor, traffic: TrafficView, span: Span): Lines[] {
     const { isAnew, lines } = this.#further.read(history, [corridor, traffic.roads], span);
     if (isAnew) {

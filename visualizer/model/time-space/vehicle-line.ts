@@ -1,17 +1,20 @@
-/** The line of one vehicle in a time-space diagram, with as few points as it needs. */
+/** Builds the polyline of one vehicle in a time-space diagram, omitting redundant points. */
 
-/** A point of a line: when, and how far along the corridor. */
+/** A point of a trajectory: a time and a distance along the corridor. */
 export interface Point {
   readonly ms: number;
   readonly m: number;
 }
 
-/** A vehicle that was not reported for longer gets a new line. In milliseconds. */
+/** A vehicle that has not been reported for this long starts a new trajectory. */
 export const GONE_MS = 10_000;
-/** A point is left out when the line between its neighbours misses it by less. In metres. */
+/**
+ * A point is omitted if it deviates from the line between its neighbours by less than this many
+ * metres.
+ */
 const STRAIGHT_M = 1.5;
 
-/** Adds a point, and removes the one before if the line passes through it anyway. */
+/** Appends a point to a polyline, and removes the previous point if it is nearly collinear. */
 export const extend = (line: Point[], point: Point): void => {
   const [first, last] = [line.at(-2), line.at(-1)];
   if (first && last) {
