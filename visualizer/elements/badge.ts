@@ -1,6 +1,6 @@
 /**
- * The badge of a node: its name, and by shape, word and colour its role: leader, candidate,
- * leaderless, suspended or down.
+ * Draws a node's badge on a canvas. The badge contains the node's name, and uses a symbol and a
+ * colour to show its role or status: leader, candidate, leaderless, suspended or down.
  */
 import { type NodeView, type Role, roleOf } from '../model/district-view.ts';
 import type { Vector } from '../model/geometry.ts';
@@ -9,13 +9,13 @@ import { font, type Paint } from './paint.ts';
 export interface BadgeLook {
   readonly node: NodeView;
   readonly paint: Paint;
-  /** Only the sign, where there is no room for names. */
+  /** True to draw only the role symbol, when there is no room for the node's name. */
   readonly isSmall: boolean;
-  /** The node leads in the latest term. Others may still believe that they lead. */
+  /** True if the node is the leader of the latest term, and not a stale leader. */
   readonly isLeader: boolean;
 }
 
-/** The sign of a role, in badges and tables. */
+/** The symbol for each role, used in badges and tables. */
 export const SIGNS: Record<Role, string> = {
   leader: '★',
   candidate: '?',
@@ -59,7 +59,7 @@ const coloursOf = (node: NodeView, isLeader: boolean, paint: Paint): [string, st
   if (node.standing === 'stalled' || role === 'candidate' || role === 'leaderless') {
     return [paint.panel, paint.warn];
   }
-  // The node believes that it leads, but another one leads in a later term.
+  // A stale leader: another node is the leader of a later term.
   if (role === 'leader') return [paint.panel, paint.warn];
   return [paint.panel, paint.text];
 };

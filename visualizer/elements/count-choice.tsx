@@ -1,4 +1,4 @@
-/** Buttons for how much a drawing shows: so many minutes, or cycles. */
+/** A button group that selects the time range of a diagram, as a number of minutes or cycles. */
 
 interface Props {
   readonly label: string;

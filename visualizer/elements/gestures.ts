@@ -1,23 +1,26 @@
-/** Pointer, touch, wheel and key events of the map and of a chart. */
+/**
+ * Translates pointer, touch, wheel and keyboard events on a map or chart into pan, zoom, click and
+ * line-drawing gestures.
+ */
 import type { Vector } from '../model/geometry.ts';
 
 export interface Meanings {
   readonly keys: Readonly<Record<string, () => void>>;
-  /** The next press draws a line. */
+  /** Returns true if the next drag should draw a line instead of panning. */
   readonly isLining?: () => boolean;
   readonly pan: (dx: number, dy: number) => void;
   readonly zoom: (times: number, at: Vector) => void;
   readonly click: (at: Vector) => void;
-  /** Called while a line is drawn, and once when it is complete. */
+  /** Called repeatedly while the user draws a line, and once more when the line is complete. */
   readonly line?: (line: readonly [Vector, Vector], isDone: boolean) => void;
 }
 
-/** A press that moved less is a click, and a line must be longer. In pixels. */
+/** Pointer travel in pixels: the maximum for a click, and the minimum for a line. */
 const CLICK_PX = 5;
 const LINE_PX = 20;
-/** Wheel units that enlarge by the factor e. */
+/** The wheel delta that changes the zoom level by a factor of e. */
 const WHEEL = 400;
-/** Fingers that are closer do not tell how far apart they were. In pixels. */
+/** Lower bound on the finger distance in a pinch, because smaller distances are unreliable. */
 const APART_PX_MIN = 20;
 
 export class Gestures {
@@ -45,7 +48,7 @@ export class Gestures {
     });
     on('keydown', (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
-      // Arrow keys with Shift belong to the page (`shell/keys.ts`).
+      // Shift+arrow keys are global shortcuts, handled in `shell/keys.ts`.
       if (event.shiftKey && event.key.startsWith('Arrow')) return;
       const act = meanings.keys[event.key];
       if (!act) return;

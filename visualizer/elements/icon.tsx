@@ -1,4 +1,4 @@
-/** The page's icons, drawn as paths, because fonts show symbols differently. */
+/** Icons of the web UI. They are SVG paths because symbol glyphs differ between fonts. */
 
 const PATHS = {
   play: 'M5 3.5v9l7.5-4.5z',

@@ -1,4 +1,6 @@
-/** What stands by order at this moment, with the end of each order. Absent while nothing does. */
+/**
+ * Lists the active operator overrides and their expiry times. Renders nothing if there are none.
+ */
 
 import { orderText } from '../../protocol/cluster/order-text.ts';
 import { type DistrictView, standingOrders } from '../model/district-view.ts';
@@ -6,7 +8,7 @@ import { endText } from '../view-model/format.ts';
 
 interface Props {
   readonly district: DistrictView;
-  /** Only the orders of this intersection. */
+  /** If set, only the overrides for this intersection are listed. */
   readonly intersection?: string;
 }
 
@@ -16,8 +18,8 @@ export const OrderList = ({ district, intersection }: Props) => {
   );
   if (orders.length === 0) return null;
   return (
-    <section class="orders" aria-label="By order">
-      <h2>By order</h2>
+    <section class="orders" aria-label="Active overrides">
+      <h2>Active overrides</h2>
       <ul>
         {orders.map((order) => (
           <li key={JSON.stringify(order)}>

@@ -1,6 +1,6 @@
 /**
- * The colours of a canvas, read from the style sheet, so that dark and light colours are defined in
- * one place.
+ * Reads canvas colours from the style sheet, so that the dark and light themes are defined only
+ * once.
  */
 
 export interface Paint {
@@ -27,7 +27,7 @@ const NAMES: readonly (keyof Paint)[] = [
   ...(['accentText', 'bad', 'warn', 'green', 'amber', 'red', 'head', 'unlit'] as const),
 ];
 
-/** `--accent-text` of the style sheet is `accentText` here. */
+/** Reads the colours from CSS custom properties: `--accent-text` becomes `accentText`. */
 export const paintOf = (element: Element): Paint => {
   const style = getComputedStyle(element);
   const found = NAMES.map((name) => {
@@ -37,6 +37,6 @@ export const paintOf = (element: Element): Paint => {
   return Object.fromEntries(found) as Record<keyof Paint, string>;
 };
 
-/** The font of all canvases. */
+/** Returns the CSS font shorthand that all canvases use, for a given size and weight. */
 export const font = (pixels: number, weight = 500): string =>
   `${weight} ${pixels}px system-ui, -apple-system, "Segoe UI", Roboto, sans-serif`;

@@ -1,4 +1,4 @@
-/** The size of an element that a drawing has to fill. */
+/** A hook that tracks the size of an element, so that a diagram can fill it. */
 import { useEffect, useState } from 'preact/hooks';
 
 export interface Size {
@@ -6,7 +6,7 @@ export interface Size {
   readonly height: number;
 }
 
-/** In pixels; 0 until it is known. */
+/** Returns the element's size in pixels. Width and height are 0 until the first measurement. */
 export const useSize = (place: { readonly current: HTMLElement | null }): Size => {
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   useEffect(() => {

@@ -1,10 +1,10 @@
 /**
  * The views of the web UI, in the order of their tabs.
  *
- * To add a view, export a component from `NAME/NAME.tsx` and list it here. Read `model.moment` for
- * drawings and `model.slow` for text. All views share `model.selection`, and `model.pause(t)` seeks
- * to a time. Colours are defined only in `style.css`; a canvas reads them through
- * `elements/paint.ts`.
+ * To add a view, export a component from `NAME/NAME.tsx` and list it here. Read `model.frame` for
+ * graphics and `model.throttledFrame` for text. All views share `model.selection`, and
+ * `model.pause(t)` seeks to a time. Colours are defined only in `style.css`; a canvas reads them
+ * through `elements/paint.ts`.
  */
 import type { ComponentType } from 'preact';
 import type { PaneProps } from '../view-model/view-model.ts';

@@ -1,4 +1,7 @@
-/** What is wrong at this moment, by what the nodes say: urgent alarms first. Absent while all is well. */
+/**
+ * Lists the active alarms that the nodes report, urgent alarms first. Renders nothing if there are
+ * none.
+ */
 import { alarmRows, alarmText, isUrgent } from '../../../protocol/alarm-rows.ts';
 import { timeText } from '../../view-model/format.ts';
 import type { Moment, ViewModel } from '../../view-model/view-model.ts';
@@ -7,8 +10,8 @@ export const AlarmList = ({ model, moment }: { model: ViewModel; moment: Moment 
   const rows = alarmRows(moment.district.alarms);
   if (rows.length === 0) return null;
   return (
-    <section class="alarms" aria-label="Standing alarms">
-      <h2>Standing alarms</h2>
+    <section class="alarms" aria-label="Active alarms">
+      <h2>Active alarms</h2>
       <ul>
         {rows.map((row) => {
           const { alarm, sinceMs, reason, by } = row;
@@ -17,7 +20,7 @@ export const AlarmList = ({ model, moment }: { model: ViewModel; moment: Moment 
               <button type="button" class="plain" onClick={() => model.pause(sinceMs)}>
                 <time>{timeText(sinceMs)}</time>
                 <strong>{alarmText(row)}</strong>
-                <span class="faint">{by === undefined ? reason : `${by} sees to it`}</span>
+                <span class="faint">{by === undefined ? reason : `acknowledged by ${by}`}</span>
               </button>
             </li>
           );

@@ -1,6 +1,6 @@
 /**
- * The cluster view, for engineers of distributed systems: the nodes, what is wrong, what stands by
- * order, the notable events, and the log.
+ * The cluster view, intended for distributed-systems engineers. It shows the nodes, active alarms,
+ * operator overrides, notable events and the replicated log.
  */
 import { OrderList } from '../../elements/order-list.tsx';
 import type { PaneProps } from '../../view-model/view-model.ts';

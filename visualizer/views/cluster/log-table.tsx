@@ -1,9 +1,9 @@
-/** The replicated log, the latest entry first. */
+/** Table of the replicated log, newest entry first. */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { timeText } from '../../view-model/format.ts';
 import type { Moment } from '../../view-model/view-model.ts';
 
-/** As many entries as anybody scrolls through. */
+/** Maximum number of log entries to display. */
 const SHOWN_MAX = 100;
 
 export const LogTable = ({ moment }: { moment: Moment }) => {
@@ -14,7 +14,7 @@ export const LogTable = ({ moment }: { moment: Moment }) => {
         <h2>Log</h2>
       </header>
       {district.log.length === 0 ? (
-        <p class="empty">No entry is committed yet.</p>
+        <p class="empty">No entries have been committed yet.</p>
       ) : (
         <div class="scrolled">
           <table class="log">
@@ -23,7 +23,7 @@ export const LogTable = ({ moment }: { moment: Moment }) => {
                 <th scope="col">#</th>
                 <th scope="col">Term</th>
                 <th scope="col">Command</th>
-                <th scope="col">At</th>
+                <th scope="col">Time</th>
               </tr>
             </thead>
             <tbody>
@@ -48,7 +48,7 @@ export const LogTable = ({ moment }: { moment: Moment }) => {
   );
 };
 
-/** What the command is about, in a word or two. */
+/** Returns a short description of the command's subject, such as a plan or a node. */
 const subjectOf = (command: Command): string => {
   if ('plan' in command) return `${command.plan.id}, cycle ${command.plan.cycleS} s`;
   if ('voters' in command) return command.voters.map(({ node }) => node).join(' ');

@@ -1,4 +1,4 @@
-/** The table of nodes: the state of each, and how its peers see it. */
+/** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
 import { signOf } from '../../elements/badge.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
@@ -12,17 +12,17 @@ interface Props {
 }
 
 const HEADS: readonly (readonly [string, string])[] = [
-  ['Node', 'The node, and the intersection that it serves'],
-  ['Role', 'Its role in the cluster; V marks a voter'],
-  ['Term', 'The latest election term that it knows'],
-  ['Commit', 'The last log entry that it knows to be committed'],
-  ['View', 'Peers in its membership view, of all other running nodes'],
-  ['φ', 'Suspicion level: how unusual its silence is; and how many nodes suspect it'],
-  ['Incarnation', 'Increases with every restart'],
-  ['Clock', 'How far its clock may be from the cluster’s'],
-  ['Sent', 'Bytes a second that it sends'],
-  ['Received', 'Bytes a second that it receives'],
-  ['Stage', 'The stage that has green, and how it is controlled'],
+  ['Node', 'The node and the intersection that it controls'],
+  ['Role', 'The node’s role in the cluster; V marks a voter'],
+  ['Term', 'The latest election term known to the node'],
+  ['Commit', 'The highest log index that the node knows to be committed'],
+  ['View', 'Peers in the node’s membership view, out of all other running nodes'],
+  ['φ', 'The failure detector’s suspicion level for the node, and how many peers suspect it'],
+  ['Incarnation', 'The node’s incarnation number, which increases with every restart'],
+  ['Clock', 'Maximum offset between the node’s clock and cluster time'],
+  ['Sent', 'Bytes sent per second'],
+  ['Received', 'Bytes received per second'],
+  ['Stage', 'The stage that is currently green, and the control mode'],
 ];
 
 export const NodeTable = ({ model, moment }: Props) => {
@@ -69,7 +69,7 @@ const isRunning = ({ standing }: NodeView) => standing === 'up' || standing === 
 interface RowProps {
   readonly model: ViewModel;
   readonly district: DistrictView;
-  /** The suspicion level at the leader. */
+  /** The node's suspicion level φ, as observed by the leader. */
   readonly silence: number | undefined;
   readonly node: NodeView;
   readonly running: number;
@@ -112,7 +112,10 @@ const Row = ({ model, node, district, running, isLeader, isVoter, silence }: Row
   );
 };
 
-/** An observer's journal contains neither the nodes' views nor their machines. */
+/**
+ * Formats the size of a node's membership view. Returns a dash for an observer's journal, which
+ * records neither membership views nor machine states.
+ */
 const viewText = ({ view, machines }: NodeView, running: number): string => {
   const isObserved = Object.keys(machines).length === 0 && running > 1;
   return isObserved ? '–' : `${view.size} / ${running - 1}`;
@@ -124,7 +127,7 @@ const suspicionText = (
   silence: number | undefined,
 ): string => {
   const phis = [...nodes.values()].flatMap(({ view }) => view.get(node)?.suspected?.phi ?? []);
-  if (phis.length > 0) return `φ ${Math.max(...phis).toFixed(1)} by ${phis.length}`;
+  if (phis.length > 0) return `φ ${Math.max(...phis).toFixed(1)}, suspected by ${phis.length}`;
   const heard = phi ?? (standing === 'down' ? undefined : silence);
   return heard === undefined ? '' : `φ ${heard.toFixed(1)}`;
 };

@@ -1,19 +1,19 @@
-/** The notable events up to the moment, the latest first. A click goes to the event. */
+/** Lists notable events up to the displayed time, newest first. Clicking an event seeks to it. */
 import { useState } from 'preact/hooks';
 import type { NoteKind } from '../../model/district-view.ts';
 import { timeText } from '../../view-model/format.ts';
 import type { Moment, ViewModel } from '../../view-model/view-model.ts';
 
-/** As many as anybody scrolls through. */
+/** Maximum number of events to display. */
 const SHOWN_MAX = 120;
 
-const KINDS: readonly (readonly [NoteKind, string])[] = [
-  ['election', '★'],
-  ['view', '◎'],
-  ['process', '⚙'],
-  ['fault', '✕'],
-  ['plan', '≡'],
-  ['trouble', '!'],
+const KINDS: readonly (readonly [kind: NoteKind, symbol: string, label: string])[] = [
+  ['election', '★', 'election'],
+  ['view', '◎', 'membership'],
+  ['process', '⚙', 'process'],
+  ['fault', '✕', 'fault'],
+  ['plan', '≡', 'plan'],
+  ['trouble', '!', 'problem'],
 ];
 
 export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }) => {
@@ -30,7 +30,7 @@ export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }
       <header>
         <h2>History</h2>
         <div class="filters">
-          {KINDS.map(([kind, sign]) => (
+          {KINDS.map(([kind, sign, label]) => (
             <button
               key={kind}
               type="button"
@@ -38,19 +38,19 @@ export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }
               aria-pressed={!hidden.has(kind)}
               onClick={() => turn(kind)}
             >
-              <span aria-hidden="true">{sign}</span> {kind}
+              <span aria-hidden="true">{sign}</span> {label}
             </button>
           ))}
         </div>
       </header>
       {notes.length === 0 ? (
-        <p class="empty">Nothing yet.</p>
+        <p class="empty">No events yet.</p>
       ) : (
         <ol class="scrolled">
           {notes.toReversed().map((note) => (
             <li key={`${note.t} ${note.text}`} class={`note ${note.kind}`}>
               <button type="button" class="plain" onClick={() => model.pause(note.t)}>
-                <time title={`${Math.round(t - note.t)} ms before this moment`}>
+                <time title={`${Math.round(t - note.t)} ms before the displayed time`}>
                   {timeText(note.t)}
                 </time>
                 <span class="sign" aria-hidden="true">

@@ -1,26 +1,26 @@
 /**
- * The suspicion level φ of each node, computed from the heartbeats in the leader's journal by the
- * arithmetic of the node's own detector (`machines/membership/phi-accrual.ts`).
+ * Computes each node's suspicion level φ from the heartbeats in the leader's journal, using the
+ * same formula as the nodes' failure detector (`machines/membership/phi-accrual.ts`).
  */
 
 import { arrivalsOf, phiAfter } from '../../../machines/membership/phi-accrual.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 
-/** How far back heartbeats are read. In milliseconds and lines. */
+/** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
 const WINDOW_MS = 15_000;
 const LINES_MAX = 20_000;
-/** Fewer heartbeats say nothing about their intervals. */
+/** Minimum number of heartbeats needed to estimate the heartbeat interval. */
 const BEATS_MIN = 4;
 
-/** The part of a moment that is needed. */
+/** The fields of `PlaybackFrame` that are needed to compute suspicion levels. */
 interface Looked {
   readonly t: number;
   readonly district: DistrictView;
   readonly history: History;
 }
 
-/** By node, without the leader itself. */
+/** Returns the suspicion level of each node except the leader, keyed by node id. */
 export const suspicionLevelsAt = ({
   district,
   history,

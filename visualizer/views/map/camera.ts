@@ -1,13 +1,13 @@
-/** The visible part of the map: the point in the middle, and the scale. */
+/** Fits, zooms and pans the map's camera, which is defined by a centre point and a scale. */
 import type { Camera, Size, Vector } from '../../model/geometry.ts';
 
 const SCALE_MIN = 0.005;
 const SCALE_MAX = 8;
-/** Room around the streets for names, and more below for the legend. In pixels. */
+/** Margins in pixels: around the streets for labels, and below them for the legend. */
 const MARGIN = 28;
 const LEGEND = 40;
 
-/** A camera that shows all points and so many metres around them. */
+/** Returns a camera that shows all points, with `paddingM` metres of padding around them. */
 export const fitted = (
   points: readonly Vector[],
   { width, height }: Size,
@@ -34,7 +34,7 @@ export const toStreets = ({ at, scale }: Camera, size: Size, pixel: Vector): Vec
   y: at.y - (pixel.y - size.height / 2) / scale,
 });
 
-/** Zooms; the point at `pixel` stays where it is. */
+/** Zooms by `factor`, keeping the point at `pixel` fixed on screen. */
 export const zoomed = (camera: Camera, size: Size, pixel: Vector, times: number): Camera => {
   const scale = bounded(camera.scale * times);
   const held = toStreets(camera, size, pixel);
@@ -43,7 +43,7 @@ export const zoomed = (camera: Camera, size: Size, pixel: Vector, times: number)
   return { at, scale };
 };
 
-/** Moves the map by so many pixels. */
+/** Pans the map by the given number of pixels. */
 export const panned = ({ at, scale }: Camera, dx: number, dy: number): Camera => ({
   at: { x: at.x - dx / scale, y: at.y + dy / scale },
   scale,

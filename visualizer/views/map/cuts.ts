@@ -1,6 +1,6 @@
 /**
- * Network faults on the map: crosses on cut links, dots where datagrams are lost, and long dashes
- * with the delay on slow links.
+ * Draws network faults on the map: a cross on each cut link, dotted lines for packet loss, and a
+ * dashed line labelled with the delay on each slow link.
  */
 
 import { font, type Paint } from '../../elements/paint.ts';
@@ -10,9 +10,9 @@ import type { Moment } from '../../view-model/view-model.ts';
 import type { Look } from './draw.ts';
 import type { Scene } from './scene.ts';
 
-type Faulty = Pick<Look, 'scene' | 'camera' | 'size' | 'paint' | 'moment'>;
+type Faulty = Omit<Look, 'selection' | 'line' | 'nowMs'>;
 
-/** Draws cut connections, with a cross in the middle. */
+/** Draws all network faults. A cut link is a dashed line with a cross at its midpoint. */
 export const drawCuts = (
   context: CanvasRenderingContext2D,
   { scene, camera, size, paint, moment }: Faulty,
@@ -55,7 +55,7 @@ export const drawCuts = (
   context.setLineDash([]);
 };
 
-/** Draws slow links, with their delay. */
+/** Draws each slow link and labels it with its delay. */
 const drawSlow = (
   context: CanvasRenderingContext2D,
   { scene, camera, size, paint, moment }: Faulty,
@@ -63,7 +63,7 @@ const drawSlow = (
 ): void => {
   for (const [from, to, ms] of moment.district.network.slow) {
     const [one, other] = [scene.crossingOf.get(from), scene.crossingOf.get(to)];
-    // Both directions have the same delay, so one of them is drawn.
+    // Both directions of a link have the same delay, so draw only one.
     if (!one || !other || one === other || from > to) continue;
     const [a, b] = [toPane(camera, size, one.at), toPane(camera, size, other.at)];
     const away = direction(a, b);
@@ -99,7 +99,10 @@ const drawLabel = (
   context.fillText(text, x, y + 0.5);
 };
 
-/** Neighbours on different sides of a partition, and all pairs of nodes with a cut link. */
+/**
+ * Returns the pairs of intersections that cannot communicate: neighbours on different sides of a
+ * partition, and the endpoints of every cut link.
+ */
 const pairsOf = (scene: Scene, { district }: Moment): { from: Crossing; to: Crossing }[] => {
   const { network } = district;
   const pairs: { from: Crossing; to: Crossing }[] =

@@ -1,6 +1,6 @@
 /**
  * Draws the map: streets, traffic, signals, nodes and network faults. Positions are to scale.
- * Signals are larger than in reality, as large as the distance between intersections allows.
+ * Signals are not: they are enlarged as far as the spacing of the intersections allows.
  */
 
 import { drawBadge } from '../../elements/badge.ts';
@@ -30,21 +30,24 @@ export interface Look {
   readonly size: Size;
   readonly paint: Paint;
   readonly selection: Selection;
-  /** The line that the user draws to partition the network. In pixels. */
+  /** Endpoints of the line that the user is drawing to partition the network, in pixels. */
   readonly line: readonly [Vector, Vector] | undefined;
-  /** For flashing lamps. */
+  /** The animation time, which determines whether flashing lamps are lit. */
   readonly nowMs: number;
 }
 
-/** The sizes of things at this zoom. In pixels. */
+/** Sizes of map elements at the current zoom level, in pixels. */
 interface Measures {
-  /** From the centre of an intersection to its stop lines. */
+  /** Distance from the centre of an intersection to its stop lines. */
   readonly radius: number;
   readonly lamp: number;
   readonly street: number;
 }
 
-/** Below this radius, only the selected node, the leader and nodes in trouble have names. */
+/**
+ * Minimum intersection radius at which all nodes are labelled. Below it, only the selected node,
+ * the leader and unhealthy nodes have a badge.
+ */
 const NAMED_PX = 13;
 
 export const measuresOf = ({ scene, camera }: { scene: Scene; camera: Camera }): Measures => {
@@ -72,7 +75,7 @@ export const draw = (context: CanvasRenderingContext2D, look: Look): void => {
   if (look.line) drawLine(context, look.line, paint);
 };
 
-/** Whether any part of an intersection is visible. */
+/** Returns true if a point is inside the viewport, extended by `margin` on each side. */
 const isSeen = ({ x, y }: Vector, { width, height }: Size, around: number): boolean =>
   x > -around && y > -around && x < width + around && y < height + around;
 
@@ -101,15 +104,15 @@ const drawHeads = (
     context.beginPath();
     context.roundRect(place.x - around, place.y - around, around * 2, around * 2, around * 0.5);
     context.fill();
-    // Inferred lamps are smaller, because they may be amber by now.
+    // Inferred lamps are drawn smaller, because the real lamp may already be amber.
     const lampSize = isTold ? large * 0.7 : large;
     drawLamp(context, place, { lamp, radius: lampSize, paint, isLit });
   }
 };
 
 /**
- * The heads of an approach stand side by side at its stop line, pedestrian heads beside the
- * crossing.
+ * Returns the position of a signal head. Vehicle heads are arranged side by side at the stop line
+ * of their approach, and pedestrian heads beside the pedestrian crossing.
  */
 const placeOf = (
   { towards, lane, kind, isLost }: Head,
@@ -124,7 +127,7 @@ const placeOf = (
   const out = isWalk ? radius * 0.72 : radius * 1.12;
   const first = isWalk ? -lamp * 2.4 : lamp * 1.7;
   const aside = first - (isWalk ? lane : -lane) * lamp * 3.3;
-  // Traffic keeps right: seen from the centre, the incoming lanes are on the left.
+  // Traffic drives on the right, so incoming lanes are on the left as seen from the centre.
   return {
     x: centre.x + towards.x * out - towards.y * aside,
     y: centre.y - towards.y * out - towards.x * aside,
@@ -176,7 +179,7 @@ const drawNames = (
   const pictures = nodes.flatMap((node) => moment.district.nodes.get(node) ?? []);
   const isTold = (node: NodeView) =>
     radius >= NAMED_PX || isChosen || node.node === leader || roleOf(node) !== 'backup';
-  // Beside the street, where no approach has its heads.
+  // Position the badges beside the street, where they do not overlap any signal heads.
   const place = { x: centre.x + radius * 1.2, y: centre.y + radius * 0.62 };
   const told = pictures.filter(isTold);
   told.forEach((node, k) => {

@@ -1,16 +1,16 @@
 /**
- * The shape of each lamp, for readers who cannot tell the colours apart: ● green, ○ permissive
- * green, ▲ amber, ■ red. Flashing lamps are hollow, and blink. The terminal uses the same shapes.
+ * Draws each lamp colour with its own shape, for colour-blind users: ● green, ○ permissive green, ▲
+ * amber, ■ red. Flashing lamps are hollow and blink. The terminal output uses the same shapes.
  */
 
 import { isFlashing, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Paint } from '../../elements/paint.ts';
 import type { Vector } from '../../model/geometry.ts';
 
-/** The period of flashing, half of it on. In milliseconds. */
+/** Period of a flashing lamp. The lamp is lit for the first half of each period. */
 const FLASH_MS = 1000;
 
-/** Whether flashing lamps are on at this instant. */
+/** Returns true if flashing lamps are lit at the given time. */
 export const isOn = (nowMs: number): boolean => nowMs % FLASH_MS < FLASH_MS / 2;
 
 export const lampColour = (lamp: Lamp | undefined, paint: Paint): string => {
@@ -30,7 +30,7 @@ export const lampColour = (lamp: Lamp | undefined, paint: Paint): string => {
   }
 };
 
-/** Draws a lamp around a point; `radius` in pixels. */
+/** Draws a lamp centred on a point. `radius` is in pixels. */
 export const drawLamp = (
   context: CanvasRenderingContext2D,
   { x, y }: Vector,

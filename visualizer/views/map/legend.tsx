@@ -1,4 +1,4 @@
-/** The legend of the map, and the current network faults. */
+/** The map legend, including a summary of the current network faults. */
 import type { PaneProps } from '../../view-model/view-model.ts';
 
 const LAMPS = [
@@ -15,7 +15,7 @@ export const MapLegend = ({ model }: PaneProps) => {
   return (
     <div class="map-legend">
       {network && network.lossRatio > 0 && (
-        <p class="warn">··· {Math.round(network.lossRatio * 100)} % of all datagrams are lost</p>
+        <p class="warn">··· {Math.round(network.lossRatio * 100)} % packet loss</p>
       )}
       {isParted && (
         <p class="bad">✕ partitioned: {network.sides.map((side) => side.join(' ')).join(' | ')}</p>

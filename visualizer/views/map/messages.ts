@@ -1,6 +1,6 @@
 /**
- * Recent messages on the map, as lines from sender to receiver that fade away. Only elections,
- * cluster bootstrap and replication are drawn, because heartbeats would hide them.
+ * Draws recent messages on the map as fading lines from sender to receiver. Only election, cluster
+ * bootstrap and replication messages are drawn, because heartbeats would obscure them.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -8,9 +8,9 @@ import type { Paint } from '../../elements/paint.ts';
 import { toPane } from '../../model/geometry.ts';
 import type { Look } from './draw.ts';
 
-/** How long a message is visible. In milliseconds of the journal. */
+/** Duration for which a message stays visible on the map, in journal time. */
 const SEEN_MS = 450;
-/** More lines would be unreadable. */
+/** Maximum number of messages to draw, to keep the map readable. */
 const DRAWN_MAX = 600;
 
 export const drawMessages = (context: CanvasRenderingContext2D, look: Look): void => {
@@ -30,7 +30,7 @@ export const drawMessages = (context: CanvasRenderingContext2D, look: Look): voi
     context.strokeStyle = colour;
     context.fillStyle = colour;
     context.lineWidth = 1.5;
-    // The line bends to its right, so that the two directions between two nodes are apart.
+    // Curve the line to its right, so that messages in opposite directions do not overlap.
     const bow = {
       x: (a.x + b.x) / 2 - (b.y - a.y) * 0.12,
       y: (a.y + b.y) / 2 + (b.x - a.x) * 0.12,

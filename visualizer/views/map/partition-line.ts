@@ -1,11 +1,11 @@
-/** The line that a user draws across the map to partition the network. */
+/** Converts a line that the user draws across the map into a network partition. */
 
 import { type Camera, type Size, toPane, type Vector } from '../../model/geometry.ts';
 import type { Scene } from './scene.ts';
 
 /**
- * The nodes on the left of the line and those on its right, by the positions of their
- * intersections.
+ * Splits the nodes into those to the left and those to the right of the line, based on the
+ * positions of their intersections.
  */
 export const sidesOf = (
   scene: Scene,

@@ -1,8 +1,9 @@
 /**
- * Where vehicles on a road are drawn. Intersections are drawn larger than in reality, so roads have
- * less room than their length. So the beginning of a road is drawn as the way across the
- * intersection behind it, from stop line to exit, and the rest to scale between there and the next
- * stop line. In pixels.
+ * Maps vehicle positions on a road to pixel coordinates.
+ *
+ * Intersections are drawn enlarged, which leaves less space for roads than their true length needs.
+ * The first part of each road is therefore drawn as the path across the upstream intersection, from
+ * stop line to exit. The remainder is mapped linearly between that exit and the next stop line.
  */
 
 import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
@@ -17,26 +18,29 @@ import {
 import { BEGINNING } from '../../model/traffic-view.ts';
 import type { Scene } from './scene.ts';
 
-/** The distance of exits from the centre, in radii of the intersection. */
+/** Distance from the centre of an intersection to its exits, in intersection radii. */
 const EXIT = 0.9;
-/** The part of the drawn length that the way across the intersection gets. */
+/** Road length assigned to the path across an intersection, as a fraction of its drawn length. */
 const CROSSING = 0.5;
 const CROSSING_M_MIN = 15;
 
-/** A point on the pane, and the driving direction there. */
+/** A position in pixels and the direction of travel at that position. */
 export interface Seen extends Vector {
   readonly ahead: Vector;
 }
 
 export interface RoadPath {
-  /** On the straight part. In pixels a metre. */
+  /** Scale of the straight section, in pixels per metre. */
   readonly scale: number;
-  /** Of one lane. In pixels. */
+  /** Width of one lane, in pixels. */
   readonly laneWidth: number;
   readonly crossingM: number;
-  /** A point on the straight part. */
+  /** Returns the pose on the straight section at `m` metres from the start of the road. */
   at(lane: number, m: number): Seen;
-  /** The stop line of a lane, and the exit of the intersection where the lane begins. */
+  /**
+   * `stop` returns the pose at a lane's stop line, and `exit` the pose where the lane leaves the
+   * upstream intersection.
+   */
   stop(lane: number): Seen;
   exit(lane: number): Seen;
 }
@@ -49,7 +53,7 @@ interface View {
   readonly street: number;
 }
 
-/** The path of a road, if it begins or ends at an intersection of the map. */
+/** Computes the path of a road. Returns undefined if neither end is an intersection on the map. */
 export const pathOf = (road: RoadTold, view: View): RoadPath | undefined => {
   const { scene, camera, size, radius, street } = view;
   const centreOf = (id: string | undefined) => {
@@ -73,7 +77,7 @@ export const pathOf = (road: RoadTold, view: View): RoadPath | undefined => {
   const scale = pixels / (road.lengthM - crossingM);
   const laneWidth = street / 2 / Math.max(1, road.lanes.length);
   const aside = (at: Vector, lane: number): Seen => {
-    // Traffic keeps right.
+    // Traffic drives on the right.
     const by = (lane + 0.5) * laneWidth;
     return { x: at.x - ahead.y * by, y: at.y + ahead.x * by, ahead };
   };
@@ -92,7 +96,10 @@ const moved = ({ x, y }: Vector, by: Vector, pixels: number): Vector => ({
   y: y + by.y * pixels,
 });
 
-/** A point on the way across an intersection, from a stop line to an exit; `part` from 0 to 1. */
+/**
+ * Interpolates the pose on the curve across an intersection, from a stop line to an exit.
+ * `fraction` ranges from 0 to 1.
+ */
 export const crossing = (from: Seen, to: Seen, part: number): Seen => {
   const bend = bendOf(from, to);
   const [a, b, c] = [(1 - part) ** 2, 2 * part * (1 - part), part ** 2];
@@ -104,7 +111,10 @@ export const crossing = (from: Seen, to: Seen, part: number): Seen => {
   return { ...at, ahead: direction({ x: 0, y: 0 }, towards) };
 };
 
-/** Where the two driving directions meet, or the middle if they do not. */
+/**
+ * Returns the control point of the curve across an intersection: the point where the two directions
+ * of travel meet, or the midpoint if they do not meet.
+ */
 const bendOf = (from: Seen, to: Seen): Vector => {
   const cross = from.ahead.x * to.ahead.y - from.ahead.y * to.ahead.x;
   const [dx, dy] = [to.x - from.x, to.y - from.y];

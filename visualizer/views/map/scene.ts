@@ -1,6 +1,6 @@
 /**
- * What the map draws, computed once for a district: intersections, streets, nodes, and how large
- * signals may be without touching their neighbours.
+ * The static geometry of the map, computed once per district: intersections, streets, nodes, and
+ * the block length that limits the size of signals so that neighbours do not overlap.
  */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -18,17 +18,17 @@ export interface Scene {
   readonly crossings: readonly Crossing[];
   readonly byId: ReadonlyMap<string, Crossing>;
   readonly streets: readonly Street[];
-  /** Each intersection in the district file. */
+  /** The definition of each intersection from the district file, keyed by id. */
   readonly intersections: ReadonlyMap<string, Intersection>;
-  /** The nodes of each intersection. */
+  /** The node ids of each intersection, keyed by intersection id. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
-  /** The intersection that each node serves. */
+  /** The intersection that each node controls, keyed by node id. */
   readonly crossingOf: ReadonlyMap<string, Crossing>;
-  /** The usual distance to the nearest neighbour. In metres. */
+  /** Typical distance from an intersection to its nearest neighbour, in metres. */
   readonly blockM: number;
 }
 
-/** The same for a single intersection. In metres. */
+/** Block length to assume if the district has only one intersection. */
 const ALONE_M = 160;
 
 export const sceneOf = ({ intersections, links }: Streets): Scene => {
@@ -59,7 +59,10 @@ export const sceneOf = ({ intersections, links }: Streets): Scene => {
   };
 };
 
-/** The lower quartile, so that a few remote intersections do not make all signals large. */
+/**
+ * Returns the lower quartile of the nearest-neighbour distances, so that a few remote intersections
+ * do not enlarge all signals.
+ */
 const blockOf = (crossings: readonly Crossing[]): number => {
   const distances = crossings
     .map((one) =>

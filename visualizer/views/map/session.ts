@@ -1,4 +1,4 @@
-/** An open map: its camera, its pointer and key events, and its frames. */
+/** Manages an open map: its camera, its pointer and keyboard input, and its render loop. */
 import { effect } from '@preact/signals';
 import { isFlashing } from '../../../protocol/cabinet/lamp.ts';
 import { Gestures } from '../../elements/gestures.ts';
@@ -20,7 +20,7 @@ import { type Scene, sceneOf } from './scene.ts';
 import { edgeOf } from './streets.ts';
 
 const PAN_PX = 60;
-/** What is visible around the outermost intersections: their arms and names. In blocks. */
+/** Padding around the outermost intersections for their approaches and labels, in block lengths. */
 const AROUND = 0.45;
 
 export class MapSession {
@@ -32,7 +32,7 @@ export class MapSession {
   #camera: Camera = { at: { x: 0, y: 0 }, scale: 1 };
   #size: Size = { width: 1, height: 1 };
   #paint: Paint;
-  /** The map fits the district until the user moves it. */
+  /** True while the camera automatically fits the district, until the user pans or zooms. */
   #isFitted = true;
   #isStale = true;
   #wasOn = true;
@@ -46,7 +46,7 @@ export class MapSession {
     this.#listen();
     this.#stops.push(
       effect(() => {
-        // Reading the signals subscribes to them.
+        // Reading the signals subscribes this effect to them.
         void model.moment.value;
         void model.selection.value;
         this.#isStale = true;
@@ -74,12 +74,12 @@ export class MapSession {
     this.#isStale = true;
   }
 
-  /** Lets the user draw a line that partitions the network. */
+  /** Enters the mode in which the user draws a line to partition the network. */
   beginLine(): void {
     if (!this.#model.source.can('partition')) return;
     this.#isLining = true;
     this.#canvas.classList.add('lining');
-    const text = 'Draw a line across the streets to partition the network. Escape cancels.';
+    const text = 'Draw a line across the streets to partition the network. Press Escape to cancel.';
     this.#model.notice.value = { text, isBad: false };
   }
 
@@ -133,7 +133,7 @@ export class MapSession {
     this.#canvas.width = Math.round(width * ratio);
     this.#canvas.height = Math.round(height * ratio);
     this.#isStale = true;
-    // Resizing clears a canvas.
+    // Resizing clears the canvas, so redraw immediately.
     this.#draw(performance.now());
   }
 
@@ -195,7 +195,7 @@ export class MapSession {
     if (sides.every((side) => side.length > 0)) {
       void this.#model.act({ kind: 'partition', sides }, 'The network is partitioned.');
     } else {
-      const text = 'All nodes are on one side of this line. Nothing was partitioned.';
+      const text = 'No partition was created, because all nodes are on the same side of the line.';
       this.#model.notice.value = { text, isBad: true };
     }
   }
@@ -217,7 +217,7 @@ export class MapSession {
     return nearest && distance(nearest) <= reach ? nearest : undefined;
   }
 
-  /** Selects an intersection. Selecting it again chooses the next of its nodes. */
+  /** Selects an intersection. Selecting it repeatedly cycles through its nodes. */
   #select(crossing: Crossing | undefined): void {
     const nodes = (crossing && this.#scene.nodes.get(crossing.id)) ?? [];
     const { node: known = '' } = this.#model.selection.value;

@@ -1,6 +1,7 @@
 /**
- * The street map: a canvas that is redrawn for every moment and controlled by pointer, wheel, touch
- * and keys. A text alternative for screen readers stands beside it.
+ * The street map: a canvas that is redrawn whenever the displayed time changes, and is controlled
+ * by pointer, wheel, touch and keyboard. It is accompanied by a text alternative for screen
+ * readers.
  */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Icon } from '../../elements/icon.tsx';
@@ -14,7 +15,7 @@ import './traffic.css';
 export const StreetMapPane = ({ model }: PaneProps) => {
   const canvas = useRef<HTMLCanvasElement>(null);
   const session = useRef<MapSession>(null);
-  // A layout effect, so that key presses work as soon as the map is visible.
+  // Use a layout effect, so that keyboard input works as soon as the map is visible.
   useLayoutEffect(() => {
     if (!canvas.current) return undefined;
     const opened = new MapSession(model, canvas.current);
@@ -28,7 +29,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
       <canvas
         ref={canvas}
         tabIndex={0}
-        aria-label="Street map. Arrows move, plus and minus zoom, 0 fits, N and P select."
+        aria-label="Street map. Arrow keys pan, plus and minus zoom, 0 fits the map to the view, and N and P select the next and previous intersection."
       />
       <MapText model={model} />
       <MapLegend model={model} />
@@ -52,8 +53,8 @@ export const StreetMapPane = ({ model }: PaneProps) => {
         </button>
         <button
           type="button"
-          title="Fit all (0)"
-          aria-label="Fit all (0)"
+          title="Fit to view (0)"
+          aria-label="Fit to view (0)"
           onClick={tool((map) => map.fit())}
         >
           <Icon name="fit" />

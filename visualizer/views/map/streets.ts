@@ -1,10 +1,10 @@
-/** Draws the streets as grey bands, also those that lead out of the district. */
+/** Draws the streets as grey bands, including the streets that lead out of the district. */
 
 import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
 import { STOP, toPane } from '../../model/geometry.ts';
 import type { Look } from './draw.ts';
 
-/** The length of the roads at the edge; 0 without traffic. In metres. */
+/** Returns the length of the longest boundary road in metres, or 0 if there is no traffic data. */
 export const edgeOf = (roads: readonly RoadTold[]): number =>
   roads.reduce((most, { towards, lengthM }) => (towards ? Math.max(most, lengthM) : most), 0);
 
@@ -14,7 +14,7 @@ export const drawStreets = (
   { radius, street }: { readonly radius: number; readonly street: number },
 ): void => {
   const path = new Path2D();
-  // With traffic, roads at the edge are as long as the traffic model has them.
+  // If there is traffic data, draw boundary roads with their length in the traffic model.
   const edgeM = edgeOf(moment.district.traffic?.roads ?? []);
   const out = Math.max(radius * 2, edgeM > 0 ? radius * STOP + edgeM * camera.scale : 0);
   for (const { from, to } of scene.streets) {

@@ -1,4 +1,6 @@
-/** The map as text, for screen readers: each intersection with its nodes and lamps. */
+/**
+ * Text alternative of the map for screen readers. Lists each intersection with its nodes and lamps.
+ */
 
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { placeOf, roleOf } from '../../model/district-view.ts';

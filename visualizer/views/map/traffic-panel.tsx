@@ -1,8 +1,8 @@
-/** Traffic figures, and a slider for the demand where traffic is simulated. */
+/** Shows traffic statistics and, if traffic is simulated, a slider that sets the demand. */
 import { useState } from 'preact/hooks';
 import type { PaneProps } from '../../view-model/view-model.ts';
 
-/** The maximum of the slider and its step, as multiples of the ordinary demand. */
+/** Maximum and step of the demand slider, as multiples of the baseline demand. */
 const MOST = 2;
 const STEP = 0.1;
 
@@ -15,7 +15,10 @@ export const TrafficPanel = ({ model }: PaneProps) => {
   const perHour = wanted ?? figures.perHour;
   const round = (value: number) => Math.round(value / 10) * 10;
   const change = async (value: number) => {
-    await model.act({ kind: 'demand', perHour: value }, `The demand is ${value} vehicles an hour.`);
+    await model.act(
+      { kind: 'demand', perHour: value },
+      `Demand set to ${value} vehicles per hour.`,
+    );
     want(undefined);
   };
   return (
@@ -30,7 +33,7 @@ export const TrafficPanel = ({ model }: PaneProps) => {
         {model.source.can('demand') && (
           <input
             type="range"
-            aria-label="Demand in vehicles an hour"
+            aria-label="Demand in vehicles per hour"
             min={0}
             max={round(MOST * ordinary)}
             step={round(STEP * ordinary)}
@@ -40,12 +43,12 @@ export const TrafficPanel = ({ model }: PaneProps) => {
           />
         )}
         <output>
-          <b>{perHour.toLocaleString('en')}</b> vehicles an hour
+          <b>{perHour.toLocaleString('en')}</b> vehicles per hour
         </output>
       </label>
       <p>
-        <i class="bar" /> {inside} on the roads <i class="bar stands" /> {queue} waiting
-        {outside > 0 && <span class="warn"> {outside} cannot enter</span>}
+        <i class="bar" /> {inside} on the roads <i class="bar stands" /> {queue} queued
+        {outside > 0 && <span class="warn"> {outside} waiting to enter</span>}
       </p>
       {delayS !== undefined && <p>mean delay {delayS.toFixed(0)} s (last five minutes)</p>}
     </section>

@@ -1,17 +1,16 @@
 /**
- * Draws a bar for each vehicle, blue when it drives and orange when it stands. So a queue is a row
- * of orange bars behind its stop line.
+ * Draws each vehicle as a bar: blue while moving and orange while stopped. A queue therefore
+ * appears as a row of orange bars behind its stop line.
  */
 import { type Driver, driversAt } from '../../model/traffic-view.ts';
 import type { Look } from './draw.ts';
 import { crossing, pathOf, type RoadPath, type Seen } from './road-path.ts';
 
-/** The length of a car. In metres. */
 const CAR_M = 4.8;
-/** The smallest visible bar, at any zoom. In pixels. */
+/** Minimum size of a vehicle's bar, so that it stays visible at any zoom level. */
 const LENGTH_PX_MIN = 3.6;
 const WIDTH_PX_MIN = 4.5;
-/** Width divided by length. */
+/** Ratio of a vehicle's width to its length. */
 const SLIM = 0.55;
 
 interface Measures {
@@ -21,7 +20,7 @@ interface Measures {
 
 interface LanePlace {
   readonly path: RoadPath;
-  /** From the middle of the street to the kerb. */
+  /** Lane index, counted from the centre of the street towards the kerb. */
   readonly lane: number;
 }
 

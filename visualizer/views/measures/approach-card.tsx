@@ -1,6 +1,6 @@
 /**
- * The drawings of one approach, over one time axis: the coordination diagram, the split monitor and
- * the delay. A click goes to that instant.
+ * The charts for one approach, on a shared time axis: the Purdue coordination diagram, the split
+ * monitor and the delay. Clicking a chart seeks to that time.
  */
 import { useRef } from 'preact/hooks';
 import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
@@ -10,15 +10,15 @@ import type { Approach } from '../../model/measures/approaches.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { type Frame, scaleOf, TimeAxis } from '../time-space/axis.tsx';
 
-/** The heights of the drawings, from the top. In pixels. */
+/** Heights of the cycle chart and the bar charts, and the gap between them. */
 const CYCLES_PX = 130;
 const BARS_PX = 46;
 const GAP_PX = 20;
 const FRAME = { left: 40, right: 8, top: 8, bottom: 24 } as const;
 const MINUTE_MS = 60_000;
-/** Shorter bars than this do not fill a drawing. */
+/** Minimum range of a bar chart's vertical axis, so that short bars do not fill the chart. */
 const SECONDS_SHOWN_MIN = 20;
-/** Longer cycles are cut off, so that a single one does not flatten all others. */
+/** Cycles longer than this quantile are clipped, so that one outlier does not flatten the chart. */
 const SHOWN_QUANTILE = 0.95;
 
 interface Props {
@@ -66,7 +66,7 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
           type="button"
           class="ground"
           tabIndex={-1}
-          aria-label="Go to the instant that is clicked"
+          aria-label="Seek to the clicked time"
           style={{ left: `${frame.left}px`, right: `${frame.right}px` }}
           onClick={go}
         />
@@ -79,7 +79,7 @@ const figuresOf = ({ onGreen, meanDelayS, greens }: ApproachMeasures): string =>
   const lengths = greens.map(({ fromMs, toMs }) => (toMs - fromMs) / 1000);
   const mean = meanOf(lengths);
   return [
-    onGreen === undefined ? '' : `${Math.round(100 * onGreen)} % arrive on green`,
+    onGreen === undefined ? '' : `${Math.round(100 * onGreen)} % arrivals on green`,
     meanDelayS === undefined ? '' : `mean delay ${meanDelayS.toFixed(0)} s`,
     mean === undefined ? 'no green' : greensText(greens.length, mean),
   ]
@@ -97,7 +97,10 @@ interface Drawn {
   readonly x: (ms: number) => number;
 }
 
-/** Time in the cycle upwards: the green as an area, and a dot for each arrival. */
+/**
+ * The coordination diagram. The vertical axis is the time in cycle, the green interval is a shaded
+ * area, and each arrival is a dot.
+ */
 const Cycles = ({ measures: { cycles, arrivals }, x }: Drawn) => {
   const lengths = cycles.map(({ fromMs, toMs }) => toMs - fromMs).sort((a, b) => a - b);
   const highestMs =
@@ -132,12 +135,12 @@ const Cycles = ({ measures: { cycles, arrivals }, x }: Drawn) => {
   );
 };
 
-/** The split monitor: how long each green was. */
+/** The split monitor: a bar chart of the duration of each green. */
 const Greens = ({ measures: { greens }, x, top }: Drawn & { top: number }) => (
   <Bars
     x={x}
     top={top}
-    title="length of each green"
+    title="green duration"
     name="length"
     bars={greens.map(({ endedBy, ...one }) => ({
       ...one,
@@ -151,7 +154,7 @@ const Delays = ({ measures: { delays }, x, top }: Drawn & { top: number }) => (
   <Bars
     x={x}
     top={top}
-    title="mean delay by minute"
+    title="mean delay per minute"
     name="delay"
     bars={delays.map(({ atMs, meanS }) => ({
       fromMs: atMs,
@@ -197,7 +200,7 @@ const Bars = ({ title, name, top, bars, x }: BarsProps) => {
   );
 };
 
-/** The foot line, and how many seconds the top is. */
+/** Labels the vertical axis with zero and its maximum in seconds. */
 const Scale = ({ top, bottom, most }: { top: number; bottom: number; most: number }) => (
   <>
     <text x={FRAME.left - 5} y={top + 8} text-anchor="end">

@@ -1,6 +1,6 @@
 /**
- * The measures by which traffic engineers judge an intersection: for each approach, a Purdue
- * coordination diagram, the length of its greens, and the delay of its vehicles.
+ * The signal performance measures view, intended for traffic engineers. For each approach of an
+ * intersection, it shows a Purdue coordination diagram, the green durations and the vehicle delay.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -18,9 +18,9 @@ import { ApproachCard } from './approach-card.tsx';
 import './measures.css';
 
 const MINUTES = [5, 15, 60] as const;
-/** Drawings change as often as traffic is reported. In milliseconds. */
+/** Refresh interval of the charts, which matches the interval of traffic reports. */
 const STEP_MS = 1000;
-/** A log may date the reason so long before the end. In milliseconds. */
+/** An event log may timestamp the termination reason up to this long before the green ends. */
 const LOGGED_MS = 1000;
 
 export const MeasuresPane = ({ model }: PaneProps) => {
@@ -38,7 +38,7 @@ export const MeasuresPane = ({ model }: PaneProps) => {
     model.selection.value = { intersection: id, ...(node !== undefined && { node }) };
   };
   return (
-    <section class="measures" aria-label="Measures of an intersection">
+    <section class="measures" aria-label="Intersection performance measures">
       <header>
         <label>
           <span class="unseen">Intersection</span>
@@ -54,7 +54,7 @@ export const MeasuresPane = ({ model }: PaneProps) => {
           </select>
         </label>
         <CountChoice
-          label="Time that is shown"
+          label="Time range"
           unit="min"
           counts={MINUTES}
           chosen={minutes}
@@ -111,17 +111,19 @@ const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) =
   const isSilent = measured.every(({ measures }) => measures.greens.length === 0);
   return (
     <>
-      {isSilent && <p class="warn">No green has been reported here in this time.</p>}
+      {isSilent && (
+        <p class="warn">No green was reported for this intersection in this time range.</p>
+      )}
       {!roads && !logged && (
         <p class="faint">
-          This journal has no vehicles, so arrivals and delay are left out. Event logs of cabinets
-          have them: open these.
+          This journal has no vehicle data, so arrivals and delay are not shown. To see them, open a
+          cabinet’s event log.
         </p>
       )}
       {logged && !hasArrivals && (
         <p class="faint">
-          To see arrivals, open the log together with a table of its detectors, as{' '}
-          <code>greenwave measures</code> takes it.
+          To see arrivals, open the event log together with a detector table in the format that{' '}
+          <code>greenwave measures</code> accepts.
         </p>
       )}
       <Legend hasTraffic={roads !== undefined || hasArrivals} />
@@ -134,11 +136,11 @@ const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) =
   );
 };
 
-/** Why greens ended. */
+/** Legend labels for the reasons why a green ended. */
 const REASONS = {
-  gapOut: 'ended as nobody came',
-  maxOut: 'at its maximum',
-  forceOff: 'by a plan, a call or for others',
+  gapOut: 'gap-out (no more vehicles)',
+  maxOut: 'max-out (maximum green reached)',
+  forceOff: 'force-off (by a plan, a call or competing demand)',
 } as const;
 
 const Legend = ({ hasTraffic }: { hasTraffic: boolean }) => (
@@ -154,7 +156,7 @@ const Legend = ({ hasTraffic }: { hasTraffic: boolean }) => (
       </>
     )}
     <span>
-      <i class="green" /> green, by the time since the last one ended
+      <i class="green" /> green, by time since the previous green ended
     </span>
     {Object.entries(REASONS).map(([reason, text]) => (
       <span key={reason}>

@@ -1,4 +1,6 @@
-/** One message of a sequence diagram: its type where it was sent, and an arrow to each receiver. */
+/**
+ * Draws one message in the sequence diagram: its type at the sender, and an arrow to each receiver.
+ */
 import type { Exchange } from './exchange.ts';
 import { heardKey, type Rows } from './rows.ts';
 import type { Frame } from './sequence.tsx';
@@ -11,7 +13,7 @@ interface Props {
   readonly isOfChain: boolean;
 }
 
-/** How much lower the line of a lost message ends. */
+/** Vertical drop of the line for a lost message. */
 const LOST_PX = 14;
 const CROSS_PX = 4.5;
 
@@ -64,8 +66,9 @@ interface Point {
 }
 
 /**
- * A line that ends in a cross after two thirds of the way; dotted while the message may still
- * arrive.
+ * Draws an undelivered message as a line that stops about two thirds of the way to the receiver.
+ * The line is dotted while the message may still arrive, and ends in a cross once it counts as
+ * lost.
  */
 const Lost = ({ from, to, isOver }: { from: Point; to: Point; isOver: boolean }) => {
   const at = { x: from.x + (to.x - from.x) * 0.68, y: from.y + (to.y - from.y) * 0.68 };

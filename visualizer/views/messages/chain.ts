@@ -1,11 +1,11 @@
-/** Causal chains of messages, from node to node. */
+/** Follows causal chains of messages across nodes. */
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { keyOf } from './exchange.ts';
 
-/** The longest chain that is followed. */
+/** Maximum number of messages to follow in one causal chain. */
 const LINKS_MAX = 2000;
 
-/** The messages that each message caused. */
+/** Maps the key of each message to the keys of the messages that it caused. */
 export const effectsOf = (lines: readonly JournalLine[]): ReadonlyMap<string, string[]> => {
   const effects = new Map<string, string[]>();
   for (const line of lines) {
@@ -17,7 +17,7 @@ export const effectsOf = (lines: readonly JournalLine[]): ReadonlyMap<string, st
   return effects;
 };
 
-/** The message, all its causes, and all its effects. */
+/** Returns the keys of a message and of all its transitive causes and effects. */
 export const chainOf = (
   key: string,
   causes: ReadonlyMap<string, string | undefined>,
@@ -41,6 +41,6 @@ export const chainOf = (
 
 export type Effect = Extract<JournalLine, { kind: 'said' | 'fact' | 'state' }>;
 
-/** The lines that a message caused directly, in order. */
+/** Returns the journal lines that a message caused directly, in journal order. */
 export const cameOf = (key: string, lines: readonly JournalLine[]): Effect[] =>
   lines.filter((line): line is Effect => 'cause' in line && line.cause === key);

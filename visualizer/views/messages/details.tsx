@@ -1,4 +1,4 @@
-/** The chosen message: sender and receivers, cause, effects and contents. */
+/** The detail panel for the selected message: sender, receivers, cause, effects and contents. */
 import { useEffect, useState } from 'preact/hooks';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { timeText } from '../../view-model/format.ts';
@@ -7,9 +7,9 @@ import { valueText } from '../statecharts/implementation-names.ts';
 import { cameOf, type Effect } from './chain.ts';
 import { type Exchange, exchangesOf } from './exchange.ts';
 
-/** How long after a message its effects are searched for: a disk may be slow. In milliseconds. */
+/** Time window after a message in which to search for its effects. It allows for a slow disk. */
 const AFTER_MS = 5_000;
-/** How long before the shown moment a chosen message is searched for. In milliseconds. */
+/** Time window before the displayed time in which to search for the selected message. */
 const BEFORE_MS = 60_000;
 const LINES_MAX = 30_000;
 const EFFECTS_MAX = 80;
@@ -43,10 +43,12 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
         )}
         {missed.length > 0 && (
           <p class={isOver ? 'bad' : 'faint'}>
-            {isOver ? '✕ Not received by' : 'On its way to'} {missed.join(', ')}.
+            {isOver ? '✕ Not received by' : 'In transit to'} {missed.join(', ')}.
           </p>
         )}
-        {taken.length === 0 && missed.length === 0 && <p class="faint">Nobody has received it.</p>}
+        {taken.length === 0 && missed.length === 0 && (
+          <p class="faint">No node has received this message.</p>
+        )}
       </section>
       {exchange.isTold && (
         <>
@@ -145,14 +147,14 @@ const EffectText = ({ effect, choose }: { effect: Effect; choose: (key: string) 
     return <span title={JSON.stringify(effect.event)}>{effect.event.type}</span>;
   return (
     <span>
-      {effect.machine} is <code>{valueText(effect.value)}</code>
+      {effect.machine} enters <code>{valueText(effect.value)}</code>
     </span>
   );
 };
 
 /**
- * The message as it was on the wire. The contents come from the journal, or from the source if it
- * still has them.
+ * Shows the message as it was sent on the wire. The payload is read from the journal, or else from
+ * the data source if it is still cached there.
  */
 const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange }) => {
   const { key, type, from, contents } = exchange;
@@ -172,17 +174,19 @@ const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange })
     <section aria-label="JSON">
       <h2>JSON</h2>
       <pre>{JSON.stringify(envelope, null, 2)}</pre>
-      {payload === undefined && isAsked && <p class="faint">Its contents are no longer kept.</p>}
+      {payload === undefined && isAsked && (
+        <p class="faint">The contents of this message are no longer available.</p>
+      )}
       {payload === undefined && !model.source.contentsOf && (
-        <p class="faint">This journal has no message contents (--contents adds them).</p>
+        <p class="faint">This journal has no message contents. Use --contents to record them.</p>
       )}
     </section>
   );
 };
 
 /**
- * The chosen message, even if it is not drawn, or was sent after the shown moment: an effect can be
- * chosen before its time has come.
+ * Finds a message by key, even if it is not in the diagram or was sent after the displayed time.
+ * The latter happens when the user selects a later effect of another message.
  */
 export const exchangeNamed = (key: string, moment: Moment): Exchange | undefined => {
   const { history, t } = moment;

@@ -1,6 +1,6 @@
 /**
- * Joins the journal lines about each message by its id: who sent it, who received it and when, who
- * received it twice, and who never did.
+ * Joins the journal lines for each message by message id. The result records the sender, the
+ * receivers and their arrival times, duplicate deliveries, and the nodes that never received it.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -8,8 +8,8 @@ import type { DistrictView } from '../../model/district-view.ts';
 import { type Presence, presenceOf } from './presence.ts';
 
 /**
- * A message that has not arrived within this time counts as lost. A delayed one may still arrive.
- * In milliseconds.
+ * A message that has not arrived within this time is displayed as lost, although a delayed message
+ * may still arrive later.
  */
 export const LOST_MS = 1000;
 
@@ -19,24 +19,24 @@ export interface Arrival {
 }
 
 export interface Exchange {
-  /** The sender and the message's id, which identify it everywhere. */
+  /** The sender's id and the message id, which together identify the message in all journals. */
   readonly key: string;
   readonly type: string;
   readonly from: string;
-  /** `all`, the name of a peer, or an address when the peer was not known. */
+  /** The destination: `all`, a peer's id, or an address if the peer was unknown. */
   readonly to: string;
   readonly saidMs: number;
-  /** The sender's journal contains the message. Otherwise only its receivers' journals do. */
+  /** True if the sender's journal records the message, false if only receivers' journals do. */
   readonly isTold: boolean;
   readonly bytes: number;
   readonly cause: string | undefined;
   readonly contents: object | undefined;
   readonly taken: readonly Arrival[];
-  /** Received again, and dropped. */
+  /** Duplicate deliveries, which the receivers dropped. */
   readonly repeated: readonly Arrival[];
-  /** Have not received it by the last line. */
+  /** The expected receivers that had not received the message by the last journal line. */
   readonly missed: readonly string[];
-  /** The nodes that miss it will not receive it any more. */
+  /** True once the loss timeout has elapsed, so that the missed deliveries count as lost. */
   readonly isOver: boolean;
 }
 
@@ -45,7 +45,7 @@ interface Growing extends Omit<Exchange, 'missed' | 'isOver'> {
   saidMs: number;
   readonly taken: Arrival[];
   readonly repeated: Arrival[];
-  /** The nodes that should receive it. */
+  /** The nodes that are expected to receive the message. */
   readonly wanted: Set<string>;
 }
 
@@ -54,30 +54,30 @@ type Carried = Extract<JournalLine, { kind: 'said' | 'heard' | 'repeated' }>;
 const isCarried = (line: JournalLine): line is Carried =>
   line.kind === 'said' || line.kind === 'heard' || line.kind === 'repeated';
 
-/** The key of the message that a line is about. */
+/** Returns the key of the message that a journal line refers to. */
 export const keyOf = ({ kind, node, peer, id }: Carried): string =>
   kind === 'said' ? `${node} ${id}` : `${peer} ${id}`;
 
 export interface Reading {
-  /** The district before the first line. */
+  /** The state of the district before the first line. */
   readonly district: DistrictView;
   readonly lines: readonly JournalLine[];
-  /** The time of the last line. Messages that were sent shortly before it may still arrive. */
+  /** The time of the last line. Messages sent shortly before this time may still arrive. */
   readonly untilMs: number;
   readonly wants: (type: string) => boolean;
 }
 
-/** The wanted messages of a part of a journal, in the order in which they were sent. */
+/** Returns the messages of the requested types in a range of journal lines, in send order. */
 export const exchangesOf = ({ district, lines, untilMs, wants }: Reading): Exchange[] => {
   const growing = new Map<string, Growing>();
   const presence = presenceOf(district);
   for (const line of lines) {
     if (!isCarried(line)) presence.see(line);
-    // Journals of earlier versions have no message ids.
+    // Journals written by earlier versions have no message ids.
     else if (line.id !== undefined && wants(line.type)) grow(growing, line, presence);
   }
-  // A message whose sender writes a journal here, but whose line is not among these, was sent
-  // before them.
+  // Drop messages that have no send line even though the sender is in this journal: they were sent
+  // before the first line of the range.
   const known = [...growing.values()].filter(
     ({ isTold, from }) => isTold || !presence.keepsJournal(from),
   );
@@ -99,28 +99,51 @@ const grow = (growing: Map<string, Growing>, line: Carried, presence: Presence):
   }
   const wanted = presence.hearersOf(line);
   if (known?.isTold) {
-    // A message that is too long for a datagram is sent to each peer separately, under one id.
+    // A message too large for a datagram is sent to each peer separately, with the same id.
     known.to = known.to === line.peer ? known.to : 'several';
     for (const node of wanted) known.wanted.add(node);
     return;
   }
-  // Each journal has its own pipe, so a receiver's line may arrive first.
+  // Each node's journal uses its own pipe, so a receiver's line may precede the sender's.
   const { taken, repeated } = known ?? begun(line);
   const { type, node: from, peer: to, t: saidMs, bytes, cause, contents } = line;
-  const said = { key, type, from, to, saidMs, isTold: true, bytes, cause, contents };
-  growing.set(key, { ...said, taken, repeated, wanted: new Set(wanted) });
+  growing.set(key, {
+    key,
+    type,
+    from,
+    to,
+    saidMs,
+    isTold: true,
+    bytes,
+    cause,
+    contents,
+    taken,
+    repeated,
+    wanted: new Set(wanted),
+  });
 };
 
-/** A message of which only a receiver's line is known. */
+/** Creates the record for a message that so far appears only in a receiver's journal. */
 const begun = (line: Carried): Growing => {
   const { type, peer: from, node: to, t: saidMs, bytes } = line;
-  const nothing = { cause: undefined, contents: undefined, isTold: false };
-  const heard = { key: keyOf(line), type, from, to, saidMs, bytes, ...nothing };
-  return { ...heard, taken: [], repeated: [], wanted: new Set() };
+  return {
+    key: keyOf(line),
+    type,
+    from,
+    to,
+    saidMs,
+    bytes,
+    cause: undefined,
+    contents: undefined,
+    isTold: false,
+    taken: [],
+    repeated: [],
+    wanted: new Set(),
+  };
 };
 
 /**
- * How many messages of each type were sent; without the senders' journals, how many were received.
+ * Counts the sent messages by type. Counts received messages if the senders' journals are absent.
  */
 export const countsOf = (lines: readonly JournalLine[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();

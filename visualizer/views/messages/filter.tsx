@@ -1,10 +1,10 @@
-/** Chooses the types of messages that are drawn. */
+/** A toolbar that selects the message types to display. */
 import type { Signal } from '@preact/signals';
 
 interface Props {
   readonly counts: ReadonlyMap<string, number>;
   readonly hidden: Signal<ReadonlySet<string>>;
-  /** The types that are hidden at first. */
+  /** The message types that are hidden by default. */
   readonly routine: readonly string[];
 }
 
@@ -20,11 +20,11 @@ export const Filter = ({ counts, hidden, routine }: Props) => {
     hidden.value = new Set([...routine, ...types].filter((other) => other !== type));
   };
   return (
-    <div class="messages-filter" role="toolbar" aria-label="Types of messages">
+    <div class="messages-filter" role="toolbar" aria-label="Message types">
       <button
         type="button"
         class="filter"
-        title="Everything but heartbeats and clock synchronisation"
+        title="Show all messages except heartbeats and clock synchronisation"
         onClick={() => {
           hidden.value = new Set(routine);
         }}
@@ -47,7 +47,7 @@ export const Filter = ({ counts, hidden, routine }: Props) => {
           type="button"
           class="filter"
           aria-pressed={!isHidden(type)}
-          title="Double click: only this type"
+          title="Double-click to show only this type"
           onClick={() => turn(type)}
           onDblClick={() => only(type)}
         >

@@ -1,6 +1,6 @@
 /**
- * The vertical line of one node in a sequence diagram: solid while the node runs, dotted while it
- * does not.
+ * Draws a node's lifeline in the sequence diagram: solid while the node is running, and dotted
+ * while it is down.
  */
 import type { Scene } from './scene.ts';
 import type { Frame } from './sequence.tsx';
@@ -16,15 +16,15 @@ export const Lifeline = ({ node, scene, frame }: Props) => {
   const { rows, began } = scene;
   const turns = scene.turns.filter((turn) => turn.node === node);
   const stretches = [
-    { fromY: 0, isThere: began.has(node) },
-    ...turns.map(({ atMs, isThere }) => ({ fromY: rows.at(atMs), isThere })),
+    { fromY: 0, isRunning: began.has(node) },
+    ...turns.map(({ atMs, isThere }) => ({ fromY: rows.at(atMs), isRunning: isThere })),
   ];
   return (
     <g class="lifeline" data-node={node}>
-      {stretches.map(({ fromY, isThere }, k) => (
+      {stretches.map(({ fromY, isRunning }, k) => (
         <line
           key={`${fromY} ${k}`}
-          class={isThere ? 'there' : 'gone'}
+          class={isRunning ? 'there' : 'gone'}
           x1={x}
           x2={x}
           y1={fromY}
@@ -38,7 +38,7 @@ export const Lifeline = ({ node, scene, frame }: Props) => {
           x={x}
           y={rows.at(atMs)}
         >
-          {isThere ? '● starts' : '✕ ends'}
+          {isThere ? '● starts' : '✕ stops'}
         </text>
       ))}
       {scene.marks

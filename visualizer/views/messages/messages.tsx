@@ -1,6 +1,6 @@
 /**
- * The messages view: a sequence diagram up to the shown moment, with lost and repeated messages,
- * and the details of the chosen message.
+ * The messages view: a sequence diagram up to the displayed time, including lost and duplicate
+ * messages, and a detail panel for the selected message.
  */
 import { signal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
@@ -16,7 +16,7 @@ import { frameOf, Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import './messages.css';
 
-/** Heartbeats and clock synchronisation, which outnumber all other messages by hundreds to one. */
+/** Heartbeat and clock synchronisation messages, which outnumber all others by hundreds to one. */
 const ROUTINE: readonly string[] = [
   'detector.beat',
   'detector.pulse',
@@ -29,7 +29,7 @@ const ROUTINE: readonly string[] = [
   'lease.grant',
 ];
 
-/** Kept while other views are open. */
+/** This state is at module level so that it persists when the user switches views. */
 const hidden = signal<ReadonlySet<string>>(new Set(ROUTINE));
 const chosen = signal<string | undefined>(undefined);
 
@@ -37,8 +37,11 @@ export const MessagesPane = ({ model }: PaneProps) => {
   const moment = model.slow.value;
   if (!moment) return <p class="empty">No data yet.</p>;
   const key = chosen.value;
-  const wanted = { hidden: hidden.value, chosen: key, node: model.selection.value.node };
-  const scene = sceneOf(moment, wanted);
+  const scene = sceneOf(moment, {
+    hidden: hidden.value,
+    chosen: key,
+    node: model.selection.value.node,
+  });
   const exchange =
     key === undefined
       ? undefined
@@ -54,7 +57,7 @@ export const MessagesPane = ({ model }: PaneProps) => {
         <Legend />
       </div>
       {exchange && (
-        <aside class="messages-side" aria-label="The chosen message">
+        <aside class="messages-side" aria-label="Selected message">
           <button type="button" class="close" onClick={() => choose(undefined)}>
             Close
           </button>
@@ -78,7 +81,7 @@ const Drawn = ({ model, moment, scene, chosen, choose }: DrawnProps) => {
   useChoice(place, scene, { chosen, choose });
   const { exchanges } = scene;
   const last = exchanges.at(-1)?.key;
-  // Scrolls to the last message, unless one is chosen.
+  // Scroll to the latest message, unless a message is selected.
   useLayoutEffect(() => {
     const { current } = place;
     if (last !== undefined && current && chosen === undefined)
@@ -92,7 +95,7 @@ const Drawn = ({ model, moment, scene, chosen, choose }: DrawnProps) => {
           <NodeHeads model={model} scene={scene} frame={frame} district={moment.district} />
           {exchanges.length === 0 ? (
             <p class="empty">
-              No message of these types in the minute before {timeText(moment.t)}.
+              No messages of the selected types in the minute before {timeText(moment.t)}.
             </p>
           ) : (
             <Sequence scene={scene} frame={frame} chosen={chosen} timeText={timeText} />
@@ -109,7 +112,9 @@ interface Choice {
   readonly choose: (key: string | undefined) => void;
 }
 
-/** A message is chosen by a click, or by the arrow keys while the drawing has the focus. */
+/**
+ * Lets the user select a message by clicking, or with the arrow keys while the diagram has focus.
+ */
 const useChoice = (
   place: { current: HTMLElement | null },
   { exchanges }: Scene,
@@ -118,10 +123,13 @@ const useChoice = (
   useEffect(() => {
     const { current } = place;
     if (!current) return undefined;
-    // The drawing handles keys, so it must be able to take the focus.
+    // The diagram handles keyboard input, so it must be focusable.
     current.tabIndex = 0;
     current.setAttribute('role', 'group');
-    current.setAttribute('aria-label', 'Messages. Arrows up and down choose one.');
+    current.setAttribute(
+      'aria-label',
+      'Messages. Use the up and down arrow keys to select a message.',
+    );
     const step = (by: number) => () => {
       const at = exchanges.findIndex(({ key }) => key === chosen);
       const next = at < 0 ? exchanges.at(-1) : exchanges[at + by];
@@ -156,7 +164,7 @@ const Legend = () => (
   <ul class="messages-legend">
     <li>● sent</li>
     <li>▶ received</li>
-    <li>▶▶ received twice, dropped</li>
+    <li>▶▶ duplicate, dropped</li>
     <li class="bad">✕ lost</li>
     <li class="faint">┄ may still arrive</li>
     <li class="leads">★ becomes leader</li>

@@ -1,4 +1,4 @@
-/** The name and role of each node, above its lifeline. */
+/** The column headers of the sequence diagram: each node's name and role, above its lifeline. */
 
 import { signOf } from '../../elements/badge.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';

@@ -1,6 +1,6 @@
 /**
- * Which nodes run while a journal is read: the receivers that a message to all should reach, and
- * the times of starts and ends.
+ * Tracks which nodes are running while a journal is read. This determines the expected receivers of
+ * a broadcast, and the times at which nodes start and stop.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -14,13 +14,13 @@ export interface Turn {
 }
 
 export interface Presence {
-  /** Reads any line that is not about a message. */
+  /** Processes a journal line that is not a message line. */
   see(line: JournalLine): void;
-  /** The nodes that should receive a message that is sent now. */
+  /** Returns the nodes that are expected to receive a message sent at the current position. */
   hearersOf(said: { readonly node: string; readonly peer: string }): string[];
-  /** Whether the messages that the node sends are in this journal. */
+  /** Returns true if this journal records the messages that the node sends. */
   keepsJournal(node: string): boolean;
-  /** Starts and ends so far. */
+  /** The node starts and stops observed so far. */
   readonly turns: readonly Turn[];
 }
 
@@ -29,7 +29,7 @@ export const presenceOf = ({ nodes }: Pick<DistrictView, 'nodes'>): Presence => 
   for (const { node, standing } of nodes.values()) {
     if (standing === 'up' || standing === 'stalled') there.add(node);
   }
-  // An observer's journal contains no machines.
+  // An observer's journal records no machine states.
   const silent = [...nodes.values()].every(({ machines }) => Object.keys(machines).length === 0);
   const turns: Turn[] = [];
   const turn = (node: string, isThere: boolean, atMs: number) => {
@@ -52,7 +52,9 @@ export const presenceOf = ({ nodes }: Pick<DistrictView, 'nodes'>): Presence => 
   };
 };
 
-/** Whether the line shows that a node runs, or that it does not. */
+/**
+ * Returns the node and its running status if the journal line reveals them, otherwise undefined.
+ */
 const turnIn = (line: JournalLine): Omit<Turn, 'atMs'> | undefined => {
   const { node } = line;
   if (line.kind === 'state') return { node, isThere: true };

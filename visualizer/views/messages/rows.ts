@@ -1,8 +1,9 @@
 /**
- * The vertical positions in a sequence diagram. They follow the order of events and are not to
- * scale, because a message takes a millisecond and its effects a second. Within an instant, each
- * event stands below its cause (Lamport 1978, section "Logical Clocks"): a receiver below the
- * sender.
+ * Computes the vertical positions in the sequence diagram.
+ *
+ * Rows follow the order of events and are not to scale, because a message takes about a millisecond
+ * whereas its effects can take a second. Among events with the same timestamp, each is drawn below
+ * its cause (Lamport 1978, section "Logical Clocks"), so a receive is below its send.
  */
 import type { Exchange } from './exchange.ts';
 
@@ -12,13 +13,13 @@ export interface Place {
 }
 
 export interface Rows {
-  /** By message: where it is sent. */
+  /** The y coordinate of each send event, by message key. */
   readonly said: ReadonlyMap<string, number>;
-  /** By message and node: where it is received, for the first time or again. */
+  /** The y coordinate of each receive event, including duplicates, by message key and node. */
   readonly heard: ReadonlyMap<string, number>;
-  /** The first row of each instant, for the scale. */
+  /** The first row of each distinct timestamp, used to label the time axis. */
   readonly instants: readonly Place[];
-  /** The position of an instant. */
+  /** Returns the y coordinate for a time. */
   readonly at: (ms: number) => number;
   readonly height: number;
 }
@@ -27,7 +28,7 @@ export const heardKey = (key: string, node: string): string => `${key} ${node}`;
 
 const ROW_PX = 20;
 const TOP_PX = 14;
-/** How much extra room there is after a silence of at least so long. In milliseconds and pixels. */
+/** Extra spacing after idle periods, as pairs of minimum idle time (ms) and spacing (pixels). */
 const SILENCES: readonly (readonly [number, number])[] = [
   [1000, 34],
   [100, 18],
@@ -84,11 +85,11 @@ interface Known {
 }
 
 /**
- * Places the events of one instant and returns the lowest row. The events are in the order in which
- * messages were sent, so causes are placed before their effects.
+ * Assigns rows to events that share a timestamp and returns the lowest row. The events are in send
+ * order, so causes are positioned before their effects.
  */
 const place = (events: readonly Event[], top: number, { said, heard }: Known): number => {
-  /** By node: the next free row for a message that it sends. */
+  /** The next free row for a send event, by node. */
   const free = new Map<string, number>();
   let lowest = top;
   for (const { node, exchange, isSaid } of events) {

@@ -1,4 +1,6 @@
-/** What the sequence diagram shows at a moment: nodes, messages and their positions. */
+/**
+ * Builds the data for the sequence diagram at the displayed time: nodes, messages and positions.
+ */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
@@ -8,15 +10,15 @@ import { countsOf, type Exchange, exchangesOf } from './exchange.ts';
 import { presenceOf, type Turn } from './presence.ts';
 import { type Rows, rowsOf } from './rows.ts';
 
-/** How far back messages are searched for. In milliseconds and lines. */
+/** Limits on how far back the journal is scanned for messages, in time and in lines. */
 const WINDOW_MS = 60_000;
 const LINES_MAX = 20_000;
-/** As many as anybody scrolls through. */
+/** Maximum number of messages to display. */
 const SHOWN_MAX = 80;
-/** More lifelines do not fit. */
+/** Maximum number of lifelines that fit in the diagram. */
 const COLUMNS_MAX = 12;
 
-/** A node becomes the leader here. */
+/** Marks the time at which a node became leader. */
 export interface Mark {
   readonly node: string;
   readonly atMs: number;
@@ -25,16 +27,16 @@ export interface Mark {
 
 export interface Scene {
   readonly columns: readonly string[];
-  /** How many nodes do not fit. */
+  /** Number of nodes that are omitted because they do not fit. */
   readonly left: number;
   readonly exchanges: readonly Exchange[];
   readonly rows: Rows;
   readonly turns: readonly Turn[];
   readonly marks: readonly Mark[];
   readonly counts: ReadonlyMap<string, number>;
-  /** The causal chain of the chosen message; undefined when none is chosen. */
+  /** The causal chain of the selected message, or undefined if no message is selected. */
   readonly chain: ReadonlySet<string> | undefined;
-  /** The nodes that ran when the first message was sent. */
+  /** The nodes that were running when the first displayed message was sent. */
   readonly began: ReadonlySet<string>;
 }
 
@@ -74,14 +76,17 @@ export const sceneOf = ({ history, t, district }: Moment, wanted: Wanted): Scene
   };
 };
 
-/** All nodes. If there are too many, the chosen one, the leader and the voters come first. */
+/**
+ * Picks the nodes to display. If not all fit, the selected node, the leader and the voters have
+ * priority.
+ */
 const columnsOf = (
   district: DistrictView,
   lines: readonly JournalLine[],
   chosen: string | undefined,
 ): { columns: string[]; left: number } => {
   const all = [...district.nodes.keys()];
-  // An observer receives messages too, but is no node of the district.
+  // An observer also receives messages, although it is not a node of the district.
   for (const { kind, node } of lines) {
     if (kind === 'heard' && !all.includes(node)) all.push(node);
   }

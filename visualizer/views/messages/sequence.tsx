@@ -1,21 +1,22 @@
 /**
- * A sequence diagram: a vertical line for each node, and an arrow for each message from its sender
- * to its receivers. A lost message ends in a cross, a repeated one in two arrowheads.
+ * Draws the sequence diagram: a lifeline for each node, and an arrow from the sender of each
+ * message to each receiver. A lost message ends in a cross, and a duplicated one in a double
+ * arrowhead.
  */
 import { Arrow } from './arrow.tsx';
 import { Lifeline } from './lifeline.tsx';
 import type { Scene } from './scene.ts';
 
-/** Room for the times on the left. */
+/** Left margin, for the timestamps. */
 export const LEFT_PX = 78;
-/** Room for the types of messages that the last node sends. */
+/** Right margin, for the type labels of messages that the rightmost node sends. */
 const RIGHT_PX = 44;
 const COLUMN_PX_MIN = 74;
 
 export interface Frame {
   readonly width: number;
   readonly height: number;
-  /** The horizontal position of a node's line. */
+  /** Returns the x coordinate of a node's lifeline. */
   readonly x: (node: string) => number;
 }
 
@@ -111,7 +112,9 @@ interface InstantProps {
   readonly timeText: (ms: number) => string;
 }
 
-/** The time of an instant, and before it the length of a long silence. */
+/**
+ * Labels a row with its timestamp. A long idle period before the row is labelled with its duration.
+ */
 const Instant = ({ y, atMs, beforeMs, width, timeText }: InstantProps) => {
   const silenceMs = atMs - (beforeMs ?? atMs);
   const isLong = silenceMs >= 1000;

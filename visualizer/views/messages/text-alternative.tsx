@@ -1,4 +1,4 @@
-/** The messages as text for screen readers, the latest first. */
+/** Text alternative of the sequence diagram for screen readers, newest message first. */
 import type { Exchange } from './exchange.ts';
 
 interface Props {
@@ -21,8 +21,10 @@ const textOf = (exchange: Exchange, leader: string | undefined): string => {
   const names = (some: readonly { node: string }[]) => some.map(({ node }) => node).join(' ');
   return [
     `${type} from ${from}${from === leader ? ' (the leader)' : ''} to ${to}`,
-    taken.length > 0 ? `received by ${names(taken)}` : 'received by nobody',
-    ...(repeated.length > 0 ? [`twice by ${names(repeated)}`] : []),
-    ...(missed.length > 0 ? [`${isOver ? 'lost to' : 'on its way to'} ${missed.join(' ')}`] : []),
+    taken.length > 0 ? `received by ${names(taken)}` : 'not received by any node',
+    ...(repeated.length > 0 ? [`received twice by ${names(repeated)}`] : []),
+    ...(missed.length > 0
+      ? [`${isOver ? 'not received by' : 'in transit to'} ${missed.join(' ')}`]
+      : []),
   ].join('; ');
 };

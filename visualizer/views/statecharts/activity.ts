@@ -1,10 +1,10 @@
 /**
- * Which states of a chart are active, and by which transitions a machine may have come from one
- * state to another.
+ * Determines the active states of a chart, and infers which transitions led from one state value to
+ * the next.
  */
 import { type Chart, type ChartTransition, isWithin, statesIn } from './chart.ts';
 
-/** The paths of all active states of a value, with the empty path of the machine itself. */
+/** Returns the paths of all active states in a state value, including the root's empty path. */
 export const activeIn = (value: unknown): ReadonlySet<string> => {
   const active = new Set<string>();
   const walk = (inner: unknown, path: string): void => {
@@ -20,11 +20,12 @@ export const activeIn = (value: unknown): ReadonlySet<string> => {
 };
 
 /**
- * The transitions that may have been taken. A journal contains the new state of a machine and not
- * the reason, so all transitions that remain possible are returned. `heard` is the last event
- * before the change that the machine handles. Without one, it was a delay or a guard that became
- * true, if there is such a transition. `always` transitions follow at once, so the states in
- * between are in no journal.
+ * Returns the transitions that may have been taken between two state values.
+ *
+ * A journal records a machine's new state but not the trigger, so all candidates are returned.
+ * `eventType` is the last event before the change that the machine handles. If there is none,
+ * delayed and eventless transitions are preferred. `always` transitions are taken immediately, so
+ * their intermediate states never appear in a journal.
  */
 export const takenBetween = (
   chart: Chart,
@@ -64,7 +65,7 @@ const ofHeard = (
   return meant.length > 0 ? meant : some;
 };
 
-/** A target, and the states inside it that are entered with it. */
+/** Returns the path of a target state and of the descendants that are entered with it. */
 const enteredBy = ({ root }: Chart, target: string): string[] => {
   const entered = new Set([target]);
   for (const { path, kind, initial, states } of statesIn(root)) {

@@ -1,5 +1,5 @@
-/** The charts of all machines of a node, as `npm run docs` read them from the machines. */
+/** The charts of a node's machines, generated from their definitions by `npm run docs`. */
 import type { Chart } from './chart.ts';
-import told from './charts.json' with { type: 'json' };
+import chartsFile from './charts.json' with { type: 'json' };
 
-export const charts = told as unknown as readonly Chart[];
+export const charts = chartsFile as unknown as readonly Chart[];

@@ -1,4 +1,4 @@
-/** The pane of a chart, which can be moved and zoomed by wheel, touch, buttons and keys. */
+/** The statechart pane, which the user can pan and zoom by wheel, touch, buttons and keyboard. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Gestures } from '../../elements/gestures.ts';
 import type { ChartTransition } from './chart.ts';
@@ -9,7 +9,9 @@ import type { Box } from './text-size.ts';
 import { fitted, panned, readable, type Viewport, zoomed } from './viewport.ts';
 
 interface Props {
-  /** The node whose chart it is. For another node, the view starts at the active state. */
+  /**
+   * The node whose machine is displayed. When it changes, the viewport resets to the active state.
+   */
   readonly node: string;
   readonly title: string;
   readonly layout: Layout;
@@ -46,7 +48,7 @@ export const Canvas = ({ node, title, layout, active, taken, covered }: Props) =
 
   useEffect(() => {
     if (!pane.current) return;
-    // The chart handles keys, so it must be able to take the focus.
+    // The chart handles keyboard input, so it must be focusable.
     pane.current.tabIndex = 0;
     const move = (dx: number, dy: number) => () => change((now) => panned(now, dx, dy));
     const gestures = new Gestures(pane.current, {
@@ -79,18 +81,18 @@ export const Canvas = ({ node, title, layout, active, taken, covered }: Props) =
         </svg>
       </div>
       <div class="map-tools">
-        <button type="button" aria-label="Larger" title="Larger (+)" onClick={() => zoom(STEP)}>
+        <button type="button" aria-label="Zoom in" title="Zoom in (+)" onClick={() => zoom(STEP)}>
           +
         </button>
         <button
           type="button"
-          aria-label="Smaller"
-          title="Smaller (−)"
+          aria-label="Zoom out"
+          title="Zoom out (−)"
           onClick={() => zoom(1 / STEP)}
         >
           −
         </button>
-        <button type="button" aria-label="Whole chart" title="The whole chart (0)" onClick={fit}>
+        <button type="button" aria-label="Fit to view" title="Fit to view (0)" onClick={fit}>
           ⤢
         </button>
       </div>
@@ -103,7 +105,7 @@ const sizeOf = (element: HTMLElement | null) => ({
   height: element?.clientHeight ?? 0,
 });
 
-/** The box of the innermost active state. */
+/** Returns the bounding box of the innermost active state. */
 const innermost = (layout: Layout, active: ReadonlySet<string>): Box => {
   const lit = layout.nodes.filter(
     ({ face }) => face.kind === 'state' && active.has(face.state.path),

@@ -1,13 +1,13 @@
 /**
- * A machine's chart as plain JSON, read from the machine's own definition. A state is named by its
- * path from the machine, `follower.voting`, and the machine itself by the empty path.
+ * A machine's statechart as plain JSON, derived from the machine definition. A state is identified
+ * by its path from the root, such as `follower.voting`. The root has the empty path.
  */
 
 export interface ChartState {
   readonly path: string;
   readonly name: string;
   readonly kind: 'atomic' | 'compound' | 'parallel' | 'final' | 'history';
-  /** The path of the initial state. */
+  /** The path of the initial child state. */
   readonly initial?: string;
   readonly entry: readonly string[];
   readonly exit: readonly string[];
@@ -15,19 +15,22 @@ export interface ChartState {
   readonly states: readonly ChartState[];
 }
 
-/** `always`: taken as soon as its guard holds. `done`: taken when the inner state is final. */
+/**
+ * The kind of trigger of a transition. An `always` transition is taken as soon as its guard is
+ * true, and a `done` transition when a child state is final.
+ */
 export type TriggerKind = 'event' | 'after' | 'always' | 'done';
 
 export interface ChartTransition {
   readonly from: string;
-  /** Absent when the transition runs actions without changing the state. */
+  /** The target state. Absent for a targetless transition, which only runs actions. */
   readonly to?: string;
   readonly kind: TriggerKind;
-  /** The type of the event, or the name of the delay. */
+  /** The event type or the delay name. */
   readonly trigger: string;
   readonly guard?: string;
   readonly actions: readonly string[];
-  /** The state is exited and entered again, which restarts its delays. */
+  /** True if the state is exited and re-entered, which restarts its delayed transitions. */
   readonly isReentry: boolean;
 }
 
@@ -37,17 +40,17 @@ export interface Chart {
   readonly transitions: readonly ChartTransition[];
 }
 
-/** A state and all states inside it. */
+/** Returns a state and all its descendants. */
 export const statesIn = (state: ChartState): ChartState[] => [
   state,
   ...state.states.flatMap(statesIn),
 ];
 
-/** Whether a path is the other one, or inside it. */
+/** Returns true if `path` equals `other` or is a descendant of it. */
 export const isWithin = (path: string, other: string): boolean =>
   other === '' || path === other || path.startsWith(`${other}.`);
 
-/** The events that the machine handles. */
+/** Returns the event types that the machine handles, sorted by name. */
 export const eventsOf = ({ transitions }: Chart): string[] =>
   [
     ...new Set(transitions.flatMap(({ kind, trigger }) => (kind === 'event' ? [trigger] : []))),

@@ -1,4 +1,4 @@
-/** The choice of a node and a machine: a list of all machines with their present states. */
+/** Controls for selecting a node and a machine. Lists all machines with their current states. */
 import type { Signal } from '@preact/signals';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { Chart } from './chart.ts';
@@ -35,12 +35,12 @@ export const Choice = (props: Props) => {
       <div class="chart-node">
         <Switch
           name="details"
-          title="Guards, actions, and transitions that stay in a state"
+          title="Show guards, actions and targetless transitions"
           of={props.isFull}
         />
         <Switch
           name="coverage"
-          title="Which parts generated tests cover, and by how many tests"
+          title="Show which parts the generated tests cover, and how many tests cover them"
           of={props.isCovered}
         />
       </div>
@@ -80,7 +80,7 @@ const Switch = ({ name, title, of }: { name: string; title: string; of: Signal<b
   </label>
 );
 
-/** Arrow up and down choose the next machine of the list. */
+/** Selects the previous or next machine in the list when the up or down arrow key is pressed. */
 const walk = (event: KeyboardEvent): void => {
   const now = event.target;
   if (!(now instanceof HTMLElement)) return;

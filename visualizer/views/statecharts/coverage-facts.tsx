@@ -1,4 +1,7 @@
-/** The legend of test coverage, and the uncovered places with their reasons. */
+/**
+ * Summarises a machine's test coverage: totals, a legend, and the uncovered chart elements with the
+ * reason for each.
+ */
 import { type Covered, type Standing, tallyOf } from './coverage.ts';
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -8,8 +11,8 @@ const KINDS: Readonly<Record<string, string>> = {
 };
 const MEANINGS: readonly (readonly [Standing, string])[] = [
   ['whole', 'covered by a generated test'],
-  ['partly', 'a guard was never both true and false'],
-  ['excused', 'cannot be covered, for a reason'],
+  ['partly', 'partly covered: a guard outcome is missing'],
+  ['excused', 'cannot be covered (see the reasons below)'],
   ['missing', 'not covered'],
 ];
 

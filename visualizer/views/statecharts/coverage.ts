@@ -1,12 +1,15 @@
-/** The parts of each chart that the generated tests cover. `npm run generate` writes the data. */
+/**
+ * Determines which parts of each chart the generated tests cover. `npm run generate` writes the
+ * coverage data.
+ */
 import { transitionName } from '../../../simulation/test-generator/chart-elements.ts';
 import type { Chart, ChartTransition } from './chart.ts';
 import coverageFile from './coverage.json' with { type: 'json' };
 
-/** The coverage of one machine in the file. */
+/** One machine's entry in `coverage.json`. */
 export interface CoverageTold {
   readonly machine: string;
-  /** How many tests end with each place. */
+  /** The number of tests that end at each chart element, keyed by element name. */
   readonly counts: Readonly<Record<string, number | undefined>>;
   readonly uncovered: readonly {
     readonly kind: string;
@@ -16,7 +19,8 @@ export interface CoverageTold {
 }
 
 /**
- * `partly`: covered, but a guard was never both true and false. `excused`: no test can cover it.
+ * Coverage status of a chart element. `partly` means that it is covered but one outcome of its
+ * guard is not. `excused` means that no test can cover it.
  */
 export type Standing = 'whole' | 'partly' | 'excused' | 'missing';
 const WORST_FIRST: readonly Standing[] = ['missing', 'partly', 'excused', 'whole'];
@@ -37,7 +41,7 @@ const standingOf = ({ counts, uncovered }: CoverageTold, name: string): Standing
   return half.every(({ reason }) => reason !== undefined) ? 'whole' : 'partly';
 };
 
-/** The branches of a transition with one trigger have numbers in their names. */
+/** Returns the coverage name of each transition. Branches that share a trigger are numbered. */
 const namesIn = ({ transitions }: Chart): ReadonlyMap<ChartTransition, string> => {
   const seen = new Map<string, number>();
   return new Map(
@@ -65,7 +69,7 @@ export const coverageIn = (chart: Chart, all: readonly CoverageTold[]): Covered 
   };
 };
 
-/** The worst of several transitions that are drawn as one line. */
+/** Returns the worst coverage status of several transitions that are drawn as one edge. */
 export const worstOf = (
   covered: Covered | undefined,
   transitions: readonly ChartTransition[],
@@ -74,7 +78,7 @@ export const worstOf = (
   return WORST_FIRST.find((standing) => standings.includes(standing));
 };
 
-/** How many places of each kind are covered, and how many there are. */
+/** Counts the covered and total chart elements of each kind. */
 export const tallyOf = ({ counts, uncovered }: CoverageTold) => {
   const kindOf = (name: string) =>
     / is (true|false)$/.test(name) ? 'guard' : name.includes(': ') ? 'transition' : 'state';

@@ -1,6 +1,6 @@
 /**
- * Draws a chart: states as boxes, transitions as lines, with the active states and the last
- * transition highlighted.
+ * Draws a statechart with states as boxes and transitions as edges. The active states and the last
+ * transition are highlighted.
  */
 import type { ChartTransition } from './chart.ts';
 import { type Covered, worstOf } from './coverage.ts';
@@ -14,13 +14,13 @@ interface Props {
   readonly layout: Layout;
   readonly active: ReadonlySet<string>;
   readonly taken: readonly ChartTransition[];
-  /** Test coverage, when it is shown. */
+  /** The test coverage to display, or undefined if the coverage overlay is off. */
   readonly covered: Covered | undefined;
 }
 
 export const Drawing = ({ layout, active, taken, covered }: Props) => {
   const isTaken = ({ face }: PlacedEdge) => face.transitions.some((one) => taken.includes(one));
-  // The last transition lies above the others.
+  // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
   return (
     <>
@@ -60,7 +60,9 @@ const Arrow = ({ id }: { id: string }) => (
   </marker>
 );
 
-interface NodeProps extends Pick<Props, 'active' | 'covered'> {
+interface NodeProps {
+  readonly active: ReadonlySet<string>;
+  readonly covered: Covered | undefined;
   readonly node: PlacedNode;
 }
 
@@ -83,7 +85,7 @@ const Node = ({ node, active, covered }: NodeProps) => {
   const isActive = active.has(state.path);
   const standing = covered?.states.get(state.path);
   const count = covered?.told.counts[state.path];
-  // Nested states alternate between two shades, to show which contains which.
+  // Alternate between two shades by depth, to make the nesting of states visible.
   const depth = state.path === '' ? 0 : state.path.split('.').length;
   const shade = state.states.length > 0 && depth % 2 === 1 ? 'box outer' : 'box';
   return (

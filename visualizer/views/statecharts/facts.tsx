@@ -1,6 +1,6 @@
 /**
- * What the drawing of a chart cannot show: the last transition, the events that the machine handles
- * now, and its context.
+ * Shows the details of a machine that the statechart does not: its last transition, the events that
+ * it currently handles, and its context.
  */
 import { useEffect, useState } from 'preact/hooks';
 import { timeText } from '../../view-model/format.ts';
@@ -26,13 +26,13 @@ export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
   );
   return (
     <div class="chart-facts">
-      <section aria-label="Last step">
-        <h2>Last step</h2>
+      <section aria-label="Last transition">
+        <h2>Last transition</h2>
         {step ? (
           <>
             <p>
               <button type="button" class="plain" onClick={() => model.pause(step.atMs)}>
-                <time title={`${Math.round(moment.t - step.atMs)} ms before this moment`}>
+                <time title={`${Math.round(moment.t - step.atMs)} ms before the displayed time`}>
                   {timeText(step.atMs)}
                 </time>
               </button>
@@ -41,22 +41,27 @@ export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
               {valueText(step.from)} <span class="faint">→</span>{' '}
               <strong>{valueText(step.to)}</strong>
             </p>
-            <p class="faint" title="Inferred from the event before: a journal contains only states">
+            <p
+              class="faint"
+              title="Inferred from the preceding event, because a journal records only states"
+            >
               {[...new Set(step.taken.map(triggerText))].join(' or ')}
             </p>
           </>
         ) : (
-          <p class="faint">{value === undefined ? 'It is not running.' : 'None yet.'}</p>
+          <p class="faint">{value === undefined ? 'The machine is not running.' : 'None yet.'}</p>
         )}
       </section>
       <section aria-label="Events">
-        <h2>Events it handles</h2>
+        <h2>Handled events</h2>
         <ul>
           {eventsOf(chart).map((type) => (
             <li key={type} class={hears.has(type) ? '' : 'faint'}>
               <span aria-hidden="true">{hears.has(type) ? '●' : '○'}</span> {type}
               <span class="unseen">
-                {hears.has(type) ? ' is handled now' : ' is not handled now'}
+                {hears.has(type)
+                  ? ' is handled in the current state'
+                  : ' is not handled in the current state'}
               </span>
             </li>
           ))}
@@ -74,7 +79,7 @@ interface ContextProps {
   readonly machine: string;
 }
 
-/** How old a context may be to belong to a paused moment. In milliseconds. */
+/** Maximum difference between the time a context was fetched and the displayed time. */
 const FRESH_MS = 500;
 
 const Context = ({ model, moment, node, machine }: ContextProps) => {
@@ -86,14 +91,15 @@ const Context = ({ model, moment, node, machine }: ContextProps) => {
   useEffect(() => {
     if (!isOpen || !isNow) return;
     model.source.contextOf?.(node, machine).then((context) => {
-      const text = context === undefined ? 'It is not running.' : JSON.stringify(context, null, 1);
+      const text =
+        context === undefined ? 'The machine is not running.' : JSON.stringify(context, null, 1);
       setKnown({ of, atMs: t, text });
     });
   }, [isOpen, moment, of]);
   const isKnown = known?.of === of && Math.abs(known.atMs - t) < FRESH_MS;
   const why = model.source.contextOf
-    ? 'Only shown live: a journal contains no contexts.'
-    : 'A journal contains no contexts.';
+    ? 'The context is available only in live mode, because journals do not record it.'
+    : 'The context is not available, because journals do not record it.';
   return (
     <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Context</summary>

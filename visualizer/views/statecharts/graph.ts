@@ -1,11 +1,13 @@
 /**
- * Turns a chart into a graph for the layout engine. Nested states are nested nodes. Transitions
- * between the same two states are one edge, whose label lists them all, because readers ask what
- * leads from here to there. Transitions that stay in a state are lines of text in its box.
+ * Converts a statechart into a graph for the layout engine.
  *
- * Transitions from a state to one inside it start at a node `any` inside, which means: from
- * whichever inner state. The root of the graph is invisible, so that the machine is a node like the
- * others.
+ * - Nested states become nested nodes.
+ * - Transitions between the same two states are merged into one edge whose label lists them all,
+ *   because readers want to see every way to get from one state to another.
+ * - Targetless transitions and self-transitions become lines of text in the state's box.
+ * - A transition from a state to one of its descendants starts at a pseudo-node labelled `any`,
+ *   which represents any child state.
+ * - The graph has an invisible root, so that the machine is laid out like any other node.
  */
 import type { ElkExtendedEdge, ElkNode } from 'elkjs/lib/elk-api.js';
 import {
@@ -17,13 +19,13 @@ import {
 } from './chart.ts';
 import { extentOf, LINE_PX, wrapped } from './text-size.ts';
 
-/** A line of text, and its kind for its colour. */
+/** A line of text. Its kind determines its colour. */
 export interface TextLine {
   readonly text: string;
   readonly kind: 'trigger' | 'guard' | 'actions' | 'note';
 }
 
-/** What is drawn at a node of the layout. */
+/** The content of a layout node: a state, an initial-state marker or an `any` pseudo-node. */
 export type NodeFace =
   | { readonly kind: 'state'; readonly state: ChartState; readonly lines: readonly TextLine[] }
   | { readonly kind: 'initial'; readonly of: string }
@@ -41,7 +43,7 @@ export interface ChartGraph {
 }
 
 export interface GraphOptions {
-  /** Shows guards and actions. Without them the chart is smaller. */
+  /** True to show guards and actions. The chart is smaller without them. */
   readonly isFull: boolean;
 }
 
@@ -50,11 +52,11 @@ const PAD_PX = 12;
 const LABEL_PAD_PX = 5;
 const DOT_PX = 10;
 const ANY_PX = 34;
-/** Longer lines are wrapped. In characters. */
+/** Maximum number of characters per line in state boxes and edge labels before text is wrapped. */
 const BOX_LETTERS = 38;
 const LABEL_LETTERS = 30;
 
-/** Applies to nested states too. Labels lie on their edges. */
+/** ELK layout options, which also apply to nested states. Labels are drawn on their edges. */
 export const LAYOUT = {
   'elk.algorithm': 'layered',
   'elk.hierarchyHandling': 'INCLUDE_CHILDREN',
@@ -62,7 +64,7 @@ export const LAYOUT = {
   'elk.json.edgeCoords': 'ROOT',
   'elk.edgeRouting': 'ORTHOGONAL',
   'elk.edgeLabels.inline': 'true',
-  // Starts at the initial states, so that transitions back to them are reversed.
+  // Search from the initial states, so that the edges leading back to them are the ones reversed.
   'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
   'elk.layered.nodePlacement.strategy': 'NETWORK_SIMPLEX',
   'elk.spacing.nodeNode': '22',
@@ -87,7 +89,7 @@ export const graphOf = (chart: Chart, { isFull }: GraphOptions): ChartGraph => {
     const lines = transitions.flatMap((one) => labelOf(one, isFull));
     const texts = lines.map((line) => line.text);
     const { width, height } = extentOf(texts);
-    // The engine ignores labels without a text, and does not measure labels that have a size.
+    // ELK ignores labels without text, and does not measure labels that already have a size.
     const text = texts.join(' ');
     const size = { width: width + 2 * LABEL_PAD_PX, height: height + 2 * LABEL_PAD_PX };
     const labels = lines.length > 0 ? [{ id: `${id} label`, text, ...size }] : [];
@@ -141,10 +143,10 @@ export const graphOf = (chart: Chart, { isFull }: GraphOptions): ChartGraph => {
   return { root, nodes, edges };
 };
 
-/** Whether the transition leads to another state. */
+/** Returns true if the transition targets a different state. */
 const isMove = ({ from, to }: ChartTransition): boolean => to !== undefined && to !== from;
 
-/** The text in the box of a state. */
+/** Returns the lines of text in a state's box. */
 const linesOf = (
   { path, entry, exit, invokes }: ChartState,
   stays: readonly ChartTransition[],
@@ -158,7 +160,7 @@ const linesOf = (
   return [
     ...done('entry', entry),
     ...done('exit', exit),
-    ...(invokes.length > 0 ? lines(`runs ${invokes.join(', ')}`, 'note') : []),
+    ...(invokes.length > 0 ? lines(`invokes ${invokes.join(', ')}`, 'note') : []),
     ...(isFull
       ? own.flatMap((one) => lines(stayText(one), 'note'))
       : lines([...new Set(own.map((one) => `${again(one)}${triggerText(one)}`))].join(', '), 'note')

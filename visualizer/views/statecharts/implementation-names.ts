@@ -1,9 +1,9 @@
 /**
- * Readable names of guards and actions. Inline ones have no name, so the text says what they do, as
- * far as XState knows.
+ * Formats readable names for guards and actions. Inline implementations have no name, so they are
+ * described using the metadata that XState attaches to them.
  */
 
-/** The properties of functions that XState creates. */
+/** The metadata properties of the built-in guard and action functions that XState creates. */
 interface Made {
   readonly name: string;
   readonly type?: string;
@@ -17,7 +17,7 @@ interface Named {
   readonly params?: unknown;
 }
 
-/** `isOther and (hasClaim or not isVoter)`. */
+/** Formats a guard as an expression, such as `isOther and (hasClaim or not isVoter)`. */
 export const guardName = (guard: unknown): string => {
   if (typeof guard === 'string') return guard;
   if (typeof guard !== 'function') return withParams(guard as Named);
@@ -28,7 +28,7 @@ export const guardName = (guard: unknown): string => {
   return guards.map(inner).join(` ${name} `);
 };
 
-/** A combination inside another one needs brackets. */
+/** Formats an operand of a guard expression, in parentheses if it combines several guards. */
 const inner = (guard: unknown): string => {
   const isRow = typeof guard === 'function' && ((guard as Made).guards?.length ?? 0) > 1;
   return isRow ? `(${guardName(guard)})` : guardName(guard);
@@ -45,7 +45,8 @@ export const actionName = (action: unknown): string => {
 };
 
 /**
- * Whether the action only starts or cancels a delay: the chart shows the delay at its transition.
+ * Returns true if the action only starts or cancels the timer of a delayed transition. The chart
+ * omits these actions, because it shows the delay on the transition.
  */
 export const isDelayKeeping = (action: unknown): boolean => {
   if (typeof action !== 'function') return false;
@@ -55,8 +56,8 @@ export const isDelayKeeping = (action: unknown): boolean => {
 };
 
 /**
- * The text of a state value: `shared.driver.dark`; with parallel regions, `shared(driver.dark
- * words)`.
+ * Formats a state value as a dotted path, such as `shared.driver.dark`. Parallel regions are listed
+ * in parentheses, separated by spaces.
  */
 export const valueText = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return String(value ?? '');

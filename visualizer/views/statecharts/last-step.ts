@@ -1,6 +1,6 @@
 /**
- * The last transition of a machine, from the journal: the time, the states, and the event before
- * it.
+ * Reconstructs a machine's last transition from the journal: its time, its source and target
+ * states, and the preceding event.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -16,13 +16,13 @@ export interface LastStep {
   readonly taken: readonly ChartTransition[];
 }
 
-/** The part of a moment that is needed. */
+/** The fields of `PlaybackFrame` that are needed to reconstruct the last transition. */
 interface Looked {
   readonly district: DistrictView;
   readonly history: History;
 }
 
-/** An earlier event did not cause the transition. In milliseconds. */
+/** Maximum time between an event and a transition for the event to count as its cause. */
 const CAUSE_MS = 2;
 
 export const lastStepOf = (
@@ -40,7 +40,7 @@ export const lastStepOf = (
   return { atMs, from, to, taken };
 };
 
-/** The last event before the transition that the machine handles. */
+/** Returns the type of the last event before the transition that the machine handles. */
 export const causeIn = (
   lines: readonly JournalLine[],
   chart: Chart,

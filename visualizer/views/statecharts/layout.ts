@@ -15,7 +15,7 @@ import type { Chart } from './chart.ts';
 import { type EdgeFace, graphOf, LAYOUT, type NodeFace } from './graph.ts';
 import type { Box } from './text-size.ts';
 
-/** Width divided by height of a usual pane. */
+/** Aspect ratio (width divided by height) of a typical pane. */
 const ASPECT = 1.2;
 
 export interface PlacedNode extends Box {
@@ -26,12 +26,12 @@ export interface PlacedNode extends Box {
 export interface PlacedEdge {
   readonly id: string;
   readonly face: EdgeFace;
-  /** The start, the bends and the end. */
+  /** The start point, bend points and end point of the edge. */
   readonly points: readonly ElkPoint[];
   readonly label: Box | undefined;
 }
 
-/** Outer states come before inner ones. */
+/** A positioned statechart. In `nodes`, parent states precede their children. */
 export interface Layout {
   readonly width: number;
   readonly height: number;
@@ -42,12 +42,12 @@ export interface Layout {
 let engine: ELK | undefined;
 const known = new Map<string, Promise<Layout>>();
 
-/** Each chart is laid out once. */
+/** Returns the layout of a chart. Results are cached, so each layout is computed only once. */
 export const layoutOf = (chart: Chart, isFull: boolean): Promise<Layout> => {
   const key = `${chart.name} ${isFull}`;
   const layout = known.get(key) ?? laidOut(chart, isFull);
   known.set(key, layout);
-  // After a failure, the next call tries again.
+  // Evict a failed layout from the cache, so that the next call retries.
   layout.catch(() => known.delete(key));
   return layout;
 };
@@ -77,7 +77,7 @@ const laidOut = async (chart: Chart, isFull: boolean): Promise<Layout> => {
   };
 };
 
-/** How large the chart can be drawn in a usual pane. */
+/** Returns the relative scale at which a layout fits into a typical pane. */
 const scaleOf = ({ width = 1, height = 1 }: ElkNode): number =>
   Math.min(ASPECT / width, 1 / height);
 

@@ -1,4 +1,4 @@
-/** The line of a transition: straight, with rounded bends. */
+/** Builds the SVG path of a transition from straight segments with rounded corners. */
 
 interface Point {
   readonly x: number;
@@ -19,7 +19,7 @@ export const pathThrough = (points: readonly Point[]): string => {
   return [`M${at(first)}`, ...parts].join(' ');
 };
 
-/** A point a little way from a bend, at most halfway to the next one. */
+/** Returns the point one corner radius from `bend` towards `other`, but at most halfway there. */
 const toward = (bend: Point, other: Point): Point => {
   const length = Math.hypot(other.x - bend.x, other.y - bend.y);
   const part = length === 0 ? 0 : Math.min(ROUND_PX, length / 2) / length;

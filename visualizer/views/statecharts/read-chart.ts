@@ -1,9 +1,11 @@
-/** Reads a chart from a machine's definition, so that no chart is written by hand. */
+/**
+ * Derives a statechart from a machine definition, so that no chart has to be maintained by hand.
+ */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Chart, ChartState, ChartTransition, TriggerKind } from './chart.ts';
 import { actionName, guardName, isDelayKeeping } from './implementation-names.ts';
 
-/** What XState's lists of transitions have in common. */
+/** The fields common to XState's event, delayed and eventless transition definitions. */
 interface Defined {
   readonly target?: readonly AnyStateNode[] | undefined;
   readonly guard?: unknown;
@@ -50,7 +52,7 @@ const transitionsIn = (node: AnyStateNode): ChartTransition[] => {
     };
   };
   const told = [...node.transitions].flatMap(([type, ones]) => {
-    // Delays and `always` transitions have lists of their own.
+    // XState lists delayed and `always` transitions separately, so skip them here.
     if (type === '' || type.startsWith('xstate.after.')) return [];
     const isDone = type.startsWith('xstate.done.');
     return ones.map((one) => read(isDone ? 'done' : 'event', isDone ? 'done' : type, one));

@@ -1,6 +1,6 @@
 /**
- * The statecharts view: any machine of any node at the shown moment, drawn from the machine's own
- * definition, with its present state and its last transition.
+ * The statecharts view. It draws any machine of any node from the machine definition, and
+ * highlights the active state and the last transition at the displayed time.
  */
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
@@ -22,7 +22,7 @@ import './statecharts.css';
 
 const FIRST = 'election';
 
-/** Kept while other views are open. */
+/** This state is at module level so that it persists when the user switches views. */
 const chosen = signal(FIRST);
 const isFull = signal(true);
 const isCovered = signal(false);
@@ -80,7 +80,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
   );
 };
 
-/** The selected node, or the leader, or the first node. */
+/** Returns the selected node, falling back to the leader and then to the first node. */
 const nodeLookedAt = ({ district }: Moment, selected: string | undefined): string =>
   selected ?? leaderOf(district)?.node ?? [...district.nodes.keys()][0] ?? '';
 
@@ -95,22 +95,23 @@ const LaidOut = ({ chart, isFull, children }: LaidOutProps) => {
     chart: Chart;
     isFull: boolean;
     layout?: Layout;
-    why?: string;
+    error?: string;
   }>();
   useEffect(() => {
     let isWanted = true;
-    const set = (what: { layout?: Layout; why?: string }) =>
+    const set = (what: { layout?: Layout; error?: string }) =>
       isWanted && setMade({ chart, isFull, ...what });
     layoutOf(chart, isFull).then(
       (layout) => set({ layout }),
-      (error: Error) => set({ why: error.message }),
+      (error: Error) => set({ error: error.message }),
     );
     return () => {
       isWanted = false;
     };
   }, [chart, isFull]);
-  // While details are switched on or off, the old layout stays until the new one is ready.
-  if (!made || made.chart !== chart) return <p class="empty">Laying it out …</p>;
-  if (made.why !== undefined) return <p class="empty bad">It cannot be laid out: {made.why}</p>;
+  // When details are toggled, the old layout remains visible until the new one is ready.
+  if (!made || made.chart !== chart) return <p class="empty">Computing layout …</p>;
+  if (made.error !== undefined)
+    return <p class="empty bad">Cannot lay out the chart: {made.error}</p>;
   return made.layout ? children(made.layout) : null;
 };

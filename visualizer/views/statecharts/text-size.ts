@@ -1,6 +1,6 @@
 /**
- * Estimates the size of text before it is drawn. Charts use a monospaced font, whose characters are
- * about 0.6 times as wide as its size in all browsers (0.55 to 0.61).
+ * Estimates the size of text before it is rendered. Charts use a monospaced font, whose character
+ * width is about 0.6 times the font size in all browsers (0.55 to 0.61).
  */
 
 export const FONT_PX = 11;
@@ -22,7 +22,7 @@ export const extentOf = (lines: readonly string[]): Extent => ({
   height: lines.length * LINE_PX,
 });
 
-/** Wraps a text at spaces into lines of at most so many characters. Longer words are not broken. */
+/** Wraps text at spaces into lines of at most `maxChars` characters. Longer words are not split. */
 export const wrapped = (text: string, lettersMax: number, indent = ''): string[] => {
   const lines: string[] = [];
   let line = '';

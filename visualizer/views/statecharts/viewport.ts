@@ -1,7 +1,7 @@
-/** The visible part of a chart: pure functions of the sizes of pane and chart in pixels. */
+/** Pure functions that fit, zoom and pan the viewport of a statechart. All sizes are in pixels. */
 import type { Box, Extent } from './text-size.ts';
 
-/** The position of the chart's corner in the pane, and the scale. */
+/** The position of the chart's top-left corner in the pane, and the zoom scale. */
 export interface Viewport {
   readonly x: number;
   readonly y: number;
@@ -10,13 +10,16 @@ export interface Viewport {
 
 const SCALE_MIN = 0.1;
 const SCALE_MAX = 3;
-/** The largest scale for a small chart that is fitted. */
+/** Maximum scale when a small chart is fitted to the pane. */
 const FITTED_MAX = 1.25;
-/** Below this scale a whole chart is unreadable, so a part around the active state is shown. */
+/**
+ * Minimum scale at which a whole chart is readable. Below it, the initial viewport shows only the
+ * area around the active state.
+ */
 const WHOLE_MIN = 0.55;
-/** The scale of that part. */
+/** The scale to use when only the area around the active state is shown. */
 const READABLE = 0.75;
-/** Room around the chart. In pixels of the pane. */
+/** Margin around the chart, in screen pixels. */
 const MARGIN = 10;
 
 export const fitted = (chart: Extent, pane: Extent): Viewport => {
@@ -34,7 +37,10 @@ export const fitted = (chart: Extent, pane: Extent): Viewport => {
   };
 };
 
-/** The whole chart if it is readable, else as much as fits around the active state. */
+/**
+ * Returns the initial viewport: the whole chart if it is readable at that scale, otherwise the area
+ * around the active state.
+ */
 export const readable = (chart: Extent, pane: Extent, around: Box): Viewport => {
   const whole = fitted(chart, pane);
   if (whole.scale >= WHOLE_MIN) return whole;
@@ -50,7 +56,7 @@ export const readable = (chart: Extent, pane: Extent, around: Box): Viewport => 
   };
 };
 
-/** Zooms; the point at `at` stays where it is. */
+/** Zooms by `factor`, keeping the point `at` fixed on screen. */
 export const zoomed = (
   { x, y, scale }: Viewport,
   at: { readonly x: number; readonly y: number },

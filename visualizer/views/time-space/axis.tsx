@@ -1,9 +1,11 @@
-/** The time axis: round seconds, the beginnings of the plan's cycles, and the shown moment. */
+/**
+ * Draws the time axis: ticks at round times, the start of each plan cycle, and the displayed time.
+ */
 
 import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
 import { timeText } from '../../view-model/format.ts';
 
-/** The least distance between two labels. In pixels. */
+/** Minimum distance between two tick labels. */
 const LABEL_PX = 64;
 const STEPS_S = [5, 10, 20, 30, 60, 120, 300];
 
@@ -16,7 +18,7 @@ export interface Frame {
   readonly bottom: number;
 }
 
-/** Converts times to pixels. */
+/** Returns a function that converts a time to an x coordinate in pixels. */
 export const scaleOf =
   ({ width, left, right }: Frame, { fromMs, toMs }: Span) =>
   (ms: number): number =>
@@ -65,7 +67,7 @@ export const NowLine = ({ frame, x }: { frame: Frame; x: number }) => (
   <g class="now">
     <line x1={x} x2={x} y1={frame.top - 8} y2={frame.height - frame.bottom} />
     <text x={x - 5} y={frame.top - 9} text-anchor="end">
-      shown
+      actual
     </text>
     <text x={x + 5} y={frame.top - 9}>
       planned

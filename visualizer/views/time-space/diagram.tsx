@@ -1,6 +1,7 @@
 /**
- * The time-space diagram: distance upwards, to scale, and time to the right. The direction that
- * leads upwards has its strips above the line of each intersection, the other one below.
+ * Draws the time-space diagram, with distance to scale on the vertical axis and time on the
+ * horizontal axis. The timing strips of the upward direction are above each intersection's line,
+ * and those of the downward direction are below it.
  */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -15,17 +16,14 @@ import type { BandScene, Scene, WayScene } from './scene.ts';
 import { Hatching, PLANNED_PX, SHOWN_PX, StripBar } from './strip-bar.tsx';
 import { TrajectoryLines } from './trajectory-lines.tsx';
 
-/**
- * The distance of a strip from its line, and the least distance between two intersections. In
- * pixels.
- */
+/** The gap between a strip and its line, and the minimum distance between two intersections. */
 const GAP_PX = 1;
 const ROW_PX = 2 * (SHOWN_PX + PLANNED_PX + GAP_PX) + 8;
 const HEIGHT_PX_MAX = 6000;
-/** The width of a band's label. */
+/** Width of a green band's label. */
 const LABEL_PX = 34;
 
-/** On a narrower screen (a phone) labels are shorter. */
+/** Screens narrower than this, such as phones, use shorter labels. */
 const NARROW_PX = 600;
 
 export const marginOf = ({ width }: Size): number => (width < NARROW_PX ? 62 : 128);
@@ -36,7 +34,7 @@ interface Props {
   readonly scene: Scene;
   readonly district: DistrictView;
   readonly size: Size;
-  /** The vehicles' lines of each direction. */
+  /** The vehicle trajectories for each direction. */
   readonly driven: readonly Lines[] | undefined;
 }
 
@@ -47,7 +45,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
   const y = heightOf(frame, corridor);
   const go = ({ offsetX, detail }: MouseEvent) => {
     const atMs = span.fromMs + (offsetX / plot.width) * (span.toMs - span.fromMs);
-    // A click by the keyboard has no position.
+    // A click triggered from the keyboard has no pointer position.
     if (detail > 0 && atMs < nowMs) model.pause(atMs);
   };
   const plot = {
@@ -62,7 +60,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
         width={frame.width}
         height={frame.height}
         role="img"
-        aria-label="Time-space diagram. What it shows is said in words above and below."
+        aria-label="Time-space diagram. Text descriptions precede and follow it."
       >
         <Hatching />
         <clipPath id="time-space-plot">
@@ -109,7 +107,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
         type="button"
         class="ground"
         tabIndex={-1}
-        aria-label="Go to the instant that is clicked"
+        aria-label="Seek to the clicked time"
         style={boxOf(plot)}
         onClick={go}
       />
@@ -137,7 +135,9 @@ const boxOf = (plot: { x: number; y: number; width: number; height: number }) =>
   height: `${plot.height}px`,
 });
 
-/** High enough for the two nearest intersections, up to a limit. */
+/**
+ * Computes a frame tall enough to separate the two closest intersections, up to `MAX_HEIGHT_PX`.
+ */
 const frameOf = ({ stops }: Corridor, size: Size): Frame => {
   const lengthM = stops.at(-1)?.distanceM ?? 1;
   const gaps = stops.slice(1).map((stop, k) => stop.distanceM - (stops[k]?.distanceM ?? 0));
@@ -177,7 +177,7 @@ const Bands = ({ scene, x, y, place }: Drawn) => {
   );
 };
 
-/** The width of each band, written between two intersections where there is room. */
+/** Labels each green band with its bandwidth, between two intersections, if the label fits. */
 const Widths = ({ scene, x, y, place, frame }: Drawn & { frame: Frame }) => {
   const stops = scene.way.stops.slice(0, scene.reach);
   const k = Math.max(1, Math.floor(stops.length / 2));
@@ -204,7 +204,8 @@ const Widths = ({ scene, x, y, place, frame }: Drawn & { frame: Frame }) => {
 };
 
 /**
- * The position of the intersection, and its offset, or its mode when it does not follow the plan.
+ * Returns the label lines of an intersection: its distance along the corridor, and its offset or,
+ * if it is not following the plan, its control mode.
  */
 const detailOf = (district: DistrictView, id: string, distanceM: number): string[] => {
   const node = [...district.nodes.values()].find(({ intersection }) => intersection === id);

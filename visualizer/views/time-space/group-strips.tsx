@@ -1,4 +1,4 @@
-/** The signal timing strips of all groups of one intersection, on a time axis. */
+/** Draws the timing strips of all signal groups of one intersection on a time axis. */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Change } from '../../../simulation/traffic/lamp-strip.ts';
@@ -27,7 +27,7 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
   return (
     <section class="group-strips" aria-label={`Signal timing of ${id}`}>
       <h2>
-        {id} <span class="faint">signal timing by group, planned over shown</span>
+        {id} <span class="faint">signal timing by signal group, planned above actual</span>
       </h2>
       <svg width={frame.width} height={height} role="img" aria-label={`Signal groups of ${id}`}>
         <Hatching />

@@ -1,13 +1,17 @@
 /**
- * What lamps showed over a part of the journal. Each call continues where the last one stopped, so
- * that a live diagram reads each line once. For another part of the journal, it starts again.
+ * Collects the lamp changes in a time range of the journal. Each call resumes where the previous
+ * one stopped, so a live diagram reads each line only once. A request for a different range starts
+ * from scratch.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Change, Span } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../../model/history.ts';
 
-/** Differences up to this between the time of day and the monotonic clock are corrections of the former. */
+/**
+ * Maximum difference between wall-clock and monotonic time that is treated as a correction of the
+ * wall clock.
+ */
 const CORRECTION_MS_MAX = 1_000;
 
 type LampLine = Extract<JournalLine, { kind: 'lamps' }>;
@@ -16,18 +20,21 @@ export class LampRecording {
   #history: History | undefined;
   #span: Span = { fromMs: 0, toMs: 0 };
   #changes = new Map<string, Change[]>();
-  /** The last instant of each intersection on the monotonic clock of its lamps. */
+  /** The monotonic timestamp of the last lamp change at each intersection. */
   #steadyMs = new Map<string, number | undefined>();
 
-  /** The changes of each intersection. The first one is what the lamps showed at the beginning. */
+  /**
+   * Returns the lamp changes by intersection. The first entry is the state at the start of the
+   * range.
+   */
   read(history: History, wanted: Span): ReadonlyMap<string, readonly Change[]> {
-    // Beyond the end of the journal, lines are still to come, even if that time is shown.
+    // Stop at the end of the journal: lines may still arrive for later times that are displayed.
     const span = { fromMs: wanted.fromMs, toMs: Math.min(wanted.toMs, history.lastMs) };
     const { fromMs, toMs } = this.#span;
     const isFurther = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     const goesOn = history === this.#history && isFurther;
     if (!goesOn) this.#begin(history, span);
-    // Late lines count from the last instant, which may have been read already.
+    // Re-read the last timestamp, because lines that arrive late are assigned to it.
     this.#add(history, { fromMs: goesOn ? toMs - 1 : span.fromMs, toMs: span.toMs });
     for (const changes of this.#changes.values()) {
       const first = changes.findLastIndex(({ atMs }) => atMs <= span.fromMs);
@@ -55,7 +62,10 @@ export class LampRecording {
     }
   }
 
-  /** So that an amber is as long as it was, though the clock was corrected while it was lit. */
+  /**
+   * Returns the time of a lamp change, based on the monotonic clock where possible. An amber then
+   * keeps its true duration even if the wall clock was corrected while it was lit.
+   */
   #instantOf({ intersection, t, nowMs }: LampLine, last: Change | undefined): number {
     const steadyMs = this.#steadyMs.get(intersection);
     this.#steadyMs.set(intersection, nowMs);

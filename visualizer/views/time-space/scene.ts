@@ -1,11 +1,11 @@
 /**
- * What the time-space diagram shows of a corridor at a moment: strips, bands and their widths, in
- * journal time and metres. `diagram.tsx` draws it. Bands that reach beyond the moment continue in
- * planned greens.
+ * Builds the data for the time-space diagram of a corridor at the displayed time: timing strips,
+ * green bands and bandwidths, in journal time and metres. `diagram.tsx` renders it. Bands that
+ * extend past the displayed time are continued using planned greens.
  *
- * A plan is defined in the cluster's time, which the journal reports with each `timekeeper.synced`.
- * Not taken: inferring the plan's time from the changes of stages, because every district would
- * seem to follow its plan.
+ * A plan is defined in cluster time, which the journal reports with each `timekeeper.synced`. The
+ * plan's timing is deliberately not inferred from stage changes, because every district would then
+ * appear to follow its plan.
  */
 
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -22,18 +22,18 @@ import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { Corridor, Stop, Way } from '../../model/time-space/corridor.ts';
 import { type PlannedBand, plannedBand, reachOf } from '../../model/time-space/green-band.ts';
 
-/** The assumed cycle when there is no plan. In seconds. */
+/** Cycle length to assume if there is no plan. */
 const CYCLE_DEFAULT_S = 60;
-/** The room after the shown moment when there is no plan. As a part of the cycle. */
+/** Margin after the displayed time if there is no plan, as a fraction of the cycle. */
 const MARGIN = 0.05;
 
 /**
- * When the journal ends longer before the shown moment, lines are still to come, and nothing is
- * known in between. In milliseconds.
+ * If the journal ends more than this long before the displayed time, lines are still outstanding
+ * and the lamp states in the gap are unknown.
  */
 const SILENCE_MS_MAX = 2000;
 
-/** The plan in force, in journal time. */
+/** The active plan and its timing, in journal time. */
 export interface Schedule extends Timetable {
   readonly sinceMs: number;
 }
@@ -45,21 +45,23 @@ export interface StopScene {
 }
 
 export interface BandScene extends Span {
-  /** Both its beginning and its end are within the shown time. */
+  /** True if the band both starts and ends within the displayed time range. */
   readonly isWhole: boolean;
-  /** The last vehicle of the band has passed the last stop line, so the whole band was shown. */
+  /**
+   * True if the band's last vehicle has passed the last stop line, so the band is fully observed.
+   */
   readonly isPast: boolean;
 }
 
 export interface WayScene {
   readonly way: Way;
   readonly stops: readonly StopScene[];
-  /** Through how many stop lines the bands lead. */
+  /** Number of stop lines that the bands pass through. */
   readonly reach: number;
   readonly bands: readonly BandScene[];
-  /** Undefined when no plan is known. */
+  /** The planned band, or undefined if no plan is known. */
   readonly planned: PlannedBand | undefined;
-  /** The width of the last complete band through all stop lines. */
+  /** Bandwidth of the most recent complete band through all stop lines. */
   readonly shownMs: number | undefined;
 }
 
@@ -67,17 +69,17 @@ export interface Scene {
   readonly span: Span;
   readonly nowMs: number;
   /**
-   * Until when the journal reports what was shown: the shown moment, or earlier while lines are
-   * still to come.
+   * The time up to which actual lamp states are known: the displayed time, or an earlier time if
+   * journal lines are still outstanding.
    */
   readonly shownUntilMs: number;
   readonly schedule: Schedule | undefined;
-  /** When the plan's cycles begin. */
+  /** The start times of the plan's cycles. */
   readonly cycleStarts: readonly number[];
   readonly ways: readonly WayScene[];
 }
 
-/** The plan, if it is known when its cycles begin. */
+/** Returns the active plan with its timing, or undefined if the plan or cluster time is unknown. */
 export const scheduleOf = (district: DistrictView): Schedule | undefined => {
   const { plan } = district;
   const nodes = [leaderOf(district), ...district.nodes.values()];
@@ -85,13 +87,16 @@ export const scheduleOf = (district: DistrictView): Schedule | undefined => {
   return plan && aheadMs !== undefined ? { ...plan, aheadMs } : undefined;
 };
 
-/** So many past cycles, and one future cycle if there is a plan. */
+/**
+ * Returns the time range to display: `cycles` past cycles, plus one future cycle if there is a
+ * plan.
+ */
 export const spanOf = (nowMs: number, cycles: number, plan: Plan | undefined): Span => {
   const cycleMs = (plan?.cycleS ?? CYCLE_DEFAULT_S) * 1000;
   return { fromMs: nowMs - cycles * cycleMs, toMs: nowMs + cycleMs * (plan ? 1 : MARGIN) };
 };
 
-/** How far back lamps must be known for the first bands. */
+/** Returns the earliest time for which lamp data is needed to compute the first bands. */
 export const recordedFrom = ({ fromMs }: Span, { ways }: Corridor): number =>
   fromMs - Math.max(0, ...ways.map(({ stops }) => stops.at(-1)?.travelMs ?? 0));
 
@@ -100,7 +105,7 @@ export interface Seen {
   readonly changes: ReadonlyMap<string, readonly Change[]>;
   readonly district: DistrictView;
   readonly nowMs: number;
-  /** The time of the journal's last line. */
+  /** The time of the last journal line. */
   readonly lastMs: number;
   readonly cycles: number;
 }
@@ -111,7 +116,7 @@ export const sceneOf = (seen: Seen): Scene => {
   const span = spanOf(nowMs, cycles, schedule?.plan);
   const known = { fromMs: recordedFrom(span, corridor), toMs: span.toMs };
   const shownUntilMs = nowMs - lastMs > SILENCE_MS_MAX ? lastMs : nowMs;
-  const look = { changes, schedule, nowMs, shownUntilMs, known };
+  const look: Look = { changes, schedule, nowMs, shownUntilMs, known };
   return {
     span,
     nowMs,
@@ -144,7 +149,7 @@ const wayScene = (way: Way, look: Look, plan: Plan | undefined): WayScene => {
   const scenes = bands.map((band) => ({
     ...band,
     isWhole: band.fromMs > known.fromMs && band.toMs + lastMs < known.toMs,
-    // A band that ends with the journal may continue in lines that are still to come.
+    // A band that ends where the journal ends may continue in lines that have not arrived yet.
     isPast: band.toMs + lastMs < shownUntilMs,
   }));
   const last = scenes.findLast(({ isWhole, isPast }) => isWhole && isPast);
@@ -158,7 +163,7 @@ const wayScene = (way: Way, look: Look, plan: Plan | undefined): WayScene => {
   };
 };
 
-/** What some groups of an intersection showed, and what the plan asks of them. */
+/** Returns the actual and planned timing strips for the given signal groups of an intersection. */
 export const stripsOf = (
   { intersection, groups }: Pick<Stop, 'intersection' | 'groups'>,
   { changes, schedule, shownUntilMs, known }: Omit<Look, 'nowMs'>,

@@ -1,22 +1,22 @@
 /**
- * Draws signal timing strips. Shape shows the same as colour: a full bar is green, a hollow one
- * permissive green, a hatched one amber, a thin line red, and a broken line flashing. The thin bar
- * beside it is planned green.
+ * Draws signal timing strips. Each lamp state has its own shape as well as its colour: a solid bar
+ * is green, a hollow bar is permissive green, a hatched bar is amber, a thin line is red, and a
+ * dashed line is flashing. The thin bar alongside shows the planned green.
  */
 
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Interval } from '../../../simulation/traffic/lamp-strip.ts';
 
-/** The thickness of the bars. In pixels. */
+/** Thickness of the bars for the actual lamp state and for the planned green. */
 export const SHOWN_PX = 8;
 export const PLANNED_PX = 3;
 
 interface Props {
   readonly shown: readonly Interval[];
   readonly planned: readonly Interval[];
-  /** Converts times to pixels. */
+  /** Converts a time to an x coordinate in pixels. */
   readonly x: (ms: number) => number;
-  /** The edge between the two bars, and whether the planned one is above it. */
+  /** The y coordinate of the edge between the two bars. If `isUp`, the planned bar is above it. */
   readonly y: number;
   readonly isUp: boolean;
 }
@@ -75,7 +75,7 @@ const KINDS: Record<Lamp, 'full' | 'hollow' | 'hatched' | 'line' | 'line broken'
   dark: 'line broken',
 };
 
-/** The pattern for amber, once in each drawing. */
+/** The SVG hatch pattern for amber. Include it once in each diagram. */
 export const Hatching = () => (
   <defs>
     <pattern

@@ -1,4 +1,7 @@
-/** The bands in words and figures, a text alternative for screen readers, and the legend. */
+/**
+ * The text parts of the time-space view: a summary of the green bands, a text alternative for
+ * screen readers, and the legend.
+ */
 import type { Scene, WayScene } from './scene.ts';
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
@@ -23,7 +26,7 @@ export const BandSummary = ({ scene }: { scene: Scene }) => (
         {plannedWords(one, scene)}
         {one.shownMs !== undefined && (
           <>
-            , <b>{seconds(one.shownMs)}</b> shown last
+            , <b>{seconds(one.shownMs)}</b> last measured
           </>
         )}
       </li>
@@ -31,18 +34,18 @@ export const BandSummary = ({ scene }: { scene: Scene }) => (
   </ul>
 );
 
-/** The width of the band through all stop lines; 0 if there is none. */
+/** Returns the planned bandwidth through all stop lines, or 0 if there is no such band. */
 const fullMs = ({ planned, way }: WayScene): number =>
   planned?.stops === way.stops.length ? planned.widthMs : 0;
 
 const plannedWords = (one: WayScene, { schedule }: Scene) => {
   const { planned, way } = one;
-  if (!planned) return 'no plan is known';
+  if (!planned) return 'no plan available';
   const count = way.stops.length;
   if (planned.stops < count) {
     const last = way.stops[planned.stops - 1]?.intersection.id;
-    const far = planned.stops > 1 ? `; ${seconds(planned.widthMs)} as far as ${last}` : '';
-    return `no band through all ${count} is planned${far}`;
+    const far = planned.stops > 1 ? `; ${seconds(planned.widthMs)} up to ${last}` : '';
+    return `no planned band through all ${count} intersections${far}`;
   }
   const cycleMs = (schedule?.plan.cycleS ?? 0) * 1000;
   const part = cycleMs > 0 && (
@@ -59,7 +62,7 @@ const plannedWords = (one: WayScene, { schedule }: Scene) => {
   );
 };
 
-/** For screen readers: each intersection, and what it shows in each direction. */
+/** Lists each intersection and its current signal in each direction, for screen readers. */
 export const StopText = ({ scene }: { scene: Scene }) => (
   <ul class="unseen" aria-label="Intersections of the corridor">
     {scene.ways.flatMap(({ way, stops }) =>
@@ -94,8 +97,8 @@ export const StripLegend = () => (
       <i class="key planned" /> planned green
     </li>
     <li>
-      <i class="key way" /> a vehicle
+      <i class="key way" /> vehicle trajectory
     </li>
-    <li>▾ a cycle begins</li>
+    <li>▾ cycle start</li>
   </ul>
 );

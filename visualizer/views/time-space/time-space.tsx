@@ -1,6 +1,6 @@
 /**
- * The time-space view of a corridor, for traffic engineers: what the signals showed in the last
- * cycles, what is planned, and the resulting green bands.
+ * The time-space view of a corridor, intended for traffic engineers. It shows the actual signal
+ * states in recent cycles, the planned states, and the resulting green bands.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { CountChoice } from '../../elements/count-choice.tsx';
@@ -27,7 +27,9 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
   const corridor = corridors.find(({ id }) => id === wanted) ?? corridors[0];
   if (!corridor) {
     return (
-      <p class="empty">No links join intersections of this district, so there is no corridor.</p>
+      <p class="empty">
+        This district has no corridor, because no links connect its intersections.
+      </p>
     );
   }
   return (
@@ -45,7 +47,7 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
         </label>
         <div class="buttons">
           <CountChoice
-            label="Cycles that are shown"
+            label="Number of cycles to show"
             unit="cycles"
             counts={CYCLES}
             chosen={cycles}
@@ -92,10 +94,10 @@ const Drawings = ({ model, corridor, moment, cycles }: DrawingsProps) => {
   return (
     <>
       <BandSummary scene={scene} />
-      {isSilent && <p class="warn">This part of the journal reports no lamps.</p>}
+      {isSilent && <p class="warn">This part of the journal contains no lamp data.</p>}
       {!scene.schedule && district.plan && (
         <p class="warn">
-          This journal does not report the cluster’s time, so the plan cannot be drawn.
+          The plan cannot be drawn, because this journal does not record cluster time.
         </p>
       )}
       <div class="time-space-place" ref={place}>

@@ -1,5 +1,6 @@
 /**
- * The trajectories of vehicles in the diagram. Each direction is one path, which is fast to draw.
+ * Draws vehicle trajectories in the time-space diagram. Each direction is a single SVG path, which
+ * renders quickly.
  */
 import type { Lines } from '../../model/time-space/trajectories.ts';
 
