@@ -1,4 +1,4 @@
-/** The commands of docs/add-an-intersection.md, one by one, with real processes. */
+/** Runs the commands in docs/add-an-intersection.md with real processes. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,13 +11,13 @@ afterAll(() => bench.clear());
 
 const six = readFileSync(new URL('../../districts/arterial.json', import.meta.url), 'utf8');
 
-/** The command lines of the page, without the program's name. */
+/** The arguments of each `npx greenwave` command in the document. */
 const commands = blocksOf('docs/add-an-intersection.md', 'sh')
   .flatMap((block) => block.split('\n'))
   .filter((line) => line.startsWith('npx greenwave '))
   .map((line) => line.split(' ').slice(2));
 
-test('the seven intersections in one file pass a minute of heavy faults', async () => {
+test('the merged district file with seven intersections passes a one-minute simulation with heavy faults', async () => {
   mkdirSync(bench.path('districts'), { recursive: true });
   bench.file(join('districts', 'arterial.json'), six);
   bench.file('seventh.json', blocksOf('docs/add-an-intersection.md', 'json')[0] ?? '');
@@ -28,13 +28,13 @@ test('the seven intersections in one file pass a minute of heavy faults', async 
   const simulate = bench.start(...(commands.find(([name]) => name === 'simulate') ?? []));
   expect(await simulate.ended(60_000)).toBe(0);
   expect(simulate.stdout).toContain('1 run of 7 nodes');
-  expect(simulate.stdout).toContain('no violation');
+  expect(simulate.stdout).toContain('no violations');
 }, 90_000);
 
-test('six nodes run, the seventh is started beside them, and all are in one view', async () => {
+test('a seventh node joins six running nodes, and all seven appear in one membership view', async () => {
   const [up = [], node = [], status = []] = commands;
   expect([up[0], node[0], status[0]]).toEqual(['up', 'node', 'status']);
-  // No other district of this test run uses this port.
+  // Use a discovery port that is unique within this test run.
   const here = (text: string) =>
     JSON.stringify({ ...JSON.parse(text), discovery: { port: discoveryPort(11) } });
   mkdirSync(bench.path('districts'), { recursive: true });
@@ -43,7 +43,7 @@ test('six nodes run, the seventh is started beside them, and all are in one view
   const running = bench.start(...up, '--no-page', '--no-traffic', '--json');
   await running.fact('election.elected');
   const seventh = bench.start(...node, '--json');
-  // The new node may learn of it by a snapshot.
+  // Wait on the existing nodes, because the new node may receive its own admission in a snapshot.
   await running.fact(
     'replica.committed',
     ({ command }) => command.kind === 'district.admit' && command.node === 'n7',
@@ -58,7 +58,7 @@ test('six nodes run, the seventh is started beside them, and all are in one view
   expect(await seventh.ended()).toBe(0);
   const gone = await running.fact('membership.left', ({ peer }) => peer === 'n7');
   expect(gone.how).toBe('goodbye');
-  // Other tests prove that six nodes stop cleanly.
+  // Other tests cover the clean shutdown of six nodes, so force a quick exit with a second signal.
   running.signal('SIGINT');
   running.signal('SIGTERM');
 }, 120_000);

@@ -1,4 +1,7 @@
-/** The built entry point `greenwave/compiled`, in a user's project: on Node.js and in a bundle. */
+/**
+ * Tests the built entry point `greenwave/compiled` in a user's project, both on Node.js and in a
+ * browser bundle.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -70,7 +73,9 @@ const runBundled = async (project: string): Promise<Output> => {
   return { logs, warnings };
 };
 
-/** A program that compiles two machines, and prints for each whether it was changed. */
+/**
+ * Returns the source of a program that compiles two machines and prints whether each was changed.
+ */
 const compileTwice = (xstate: string): string => `
   import { compiled } from 'greenwave/compiled';
   import { createMachine } from '${xstate}';

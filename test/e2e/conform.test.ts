@@ -1,7 +1,7 @@
 /**
- * `greenwave conform` tests real nodes over real sockets. Greenwave's node and the one in Python
- * keep every rule. In copies of the Python node with a mistake in one line, each mistake is found
- * and named.
+ * Runs `greenwave conform` against real nodes over real sockets. The Greenwave node and the Python
+ * node meet every requirement. When a one-line bug is injected into the Python node, the matching
+ * requirement fails.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ const bench = new Bench();
 const key = bench.path('town.key');
 const children: ChildProcess[] = [];
 
-/** A contract under which the pauses of a busy machine depose no leader. */
+/** Relaxed timing, so that scheduling delays on a busy host do not cause leader changes. */
 const calm = {
   acceptablePauseMs: 2_000,
   leaderSilenceMs: 4_000,
@@ -31,10 +31,10 @@ const calm = {
   electionTimeoutMs: 8_000,
   rightHorizonMs: 49_000,
 };
-/** Limits that a busy machine keeps. */
+/** A timeout that is long enough for a busy host. */
 const WAIT_MS = 100_000;
 
-/** A port on which nobody listens. */
+/** Returns an unused TCP port. */
 const freePort = () =>
   new Promise<number>((resolve) => {
     const server = createServer().listen(0, HOST, () => {
@@ -44,8 +44,8 @@ const freePort = () =>
   });
 
 /**
- * Each district has its own port, because all share a network and must not receive each other's
- * messages.
+ * Creates a single-node district with its own TCP ports, because all test districts share one
+ * network and must not receive each other's messages.
  */
 const districtOf = async (name: string) => {
   const [tcpPort, port] = [await freePort(), await freePort()];
@@ -73,7 +73,10 @@ afterAll(async () => {
 });
 
 describe('greenwave conform', () => {
-  /** Starts the command, then the node, and stops the node when the command asks for it. */
+  /**
+   * Starts `greenwave conform` and then the node, and stops the node when the command prompts for
+   * it.
+   */
   const conform = async (
     name: string,
     start: (file: string) => { kill(): void },
@@ -83,10 +86,13 @@ describe('greenwave conform', () => {
     const address = `${target.host}:${target.port}`;
     const options = ['--json', '--leave', '--steps', '30', '--port', `${port}`, ...more];
     const command = bench.start('conform', address, file, ...options);
-    await command.until('the others', () => command.stderr.includes('waits for'));
+    await command.until('the command to be ready', () =>
+      command.stderr.includes('waiting for a node at'),
+    );
     const node = start(file);
-    const isToStop = () => command.stderr.includes('stop it now') || command.code !== undefined;
-    await command.until('the end', isToStop, WAIT_MS);
+    const isToStop = () =>
+      command.stderr.includes('stop the node now') || command.code !== undefined;
+    await command.until('the prompt to stop the node', isToStop, WAIT_MS);
     node.kill();
     const code = await command.ended(WAIT_MS);
     const findings = JSON.parse(command.stdout) as Findings;
@@ -103,7 +109,7 @@ describe('greenwave conform', () => {
     };
   };
 
-  test("finds no fault in Greenwave's node, with or without keys, nor in the one in Python", async () => {
+  test('passes the Greenwave node, with and without keys, and the Python node', async () => {
     const found = await Promise.all([
       conform('plain', ours()),
       conform('keyed', ours('--key-file', key), '--key-file', key),
@@ -115,12 +121,14 @@ describe('greenwave conform', () => {
     expect(found.map(({ node }) => node)).toEqual(['n1', 'n1', 'py']);
   }, 150_000);
 
-  test('lists the present nodes when none has the address, and exits with code 2', async () => {
+  test('reports which nodes were detected if none has the target address, and exits with code 2', async () => {
     const { file, port, target } = await districtOf('nobody');
     const options = ['--wait', '1', '--port', `${port}`];
     const command = bench.start('conform', `${HOST}:${target.port}`, file, ...options);
     expect(await command.ended()).toBe(2);
-    expect(command.stderr).toMatch(/nobody announced it within 1 s; nobody else was heard/);
+    expect(command.stderr).toMatch(
+      /no node announced this address within 1 s; no other node was detected/,
+    );
     const wrong = bench.start('conform', 'localhost', file);
     expect(await wrong.ended()).toBe(2);
     expect(wrong.stderr).toMatch(/It must be an IPv4 address and a TCP port/);
@@ -128,71 +136,74 @@ describe('greenwave conform', () => {
 });
 
 interface Planted {
-  readonly mistake: string;
+  readonly bug: string;
   readonly line: string;
-  readonly instead: string;
+  readonly replacement: string;
   readonly found: RequirementId;
 }
 
 const planted: readonly Planted[] = [
   {
-    mistake: 'votes twice in a term',
+    bug: 'votes twice in one term',
     line: "if said['term'] == self.term and self.voted_for is None and self.is_up_to_date(said):",
-    instead: "if said['term'] == self.term and self.is_up_to_date(said):",
+    replacement: "if said['term'] == self.term and self.is_up_to_date(said):",
     found: 'once',
   },
   {
-    mistake: 'acknowledges all that is in its log',
+    bug: 'acknowledges its whole log instead of the matched prefix',
     line: '                     index=self.matched)',
-    instead: '                     index=self.end()[1])',
+    replacement: '                     index=self.end()[1])',
     found: 'honest',
   },
   {
-    mistake: 'does not count its beats',
+    bug: 'does not increment its counter for heartbeats',
     line: '        self.counter += 1\n',
-    instead: "        self.counter += kind != 'detector.beat'\n",
+    replacement: "        self.counter += kind != 'detector.beat'\n",
     found: 'counter',
   },
   {
-    mistake: 'votes for a log behind its own',
+    bug: 'votes for a candidate with an outdated log',
     line: "return (said['lastTerm'], said['lastIndex']) >= self.end()",
-    instead: 'return True',
+    replacement: 'return True',
     found: 'votes',
   },
   {
-    mistake: 'takes entries after a gap',
+    bug: 'accepts entries after a gap',
     line: "if skipped == 0 and self.term_at(previous) != said['prevTerm']:",
-    instead: "if skipped == 0 and self.term_at(previous) not in (said['prevTerm'], None):",
+    replacement: "if skipped == 0 and self.term_at(previous) not in (said['prevTerm'], None):",
     found: 'gap',
   },
   {
-    mistake: 'hears what is repeated',
+    bug: 'accepts duplicate messages',
     line: 'if counter in seen or counter <= highest - WINDOW:',
-    instead: 'if counter <= highest - WINDOW:',
+    replacement: 'if counter <= highest - WINDOW:',
     found: 'repeated',
   },
   {
-    mistake: 'heeds whoever claims to be sent by its leader',
+    bug: 'handles vote requests while it has a leader',
     line: "if self.leader and not said['transfer'] and not is_repeated:",
-    instead: 'if False:',
+    replacement: 'if False:',
     found: 'heeds',
   },
   {
-    mistake: 'takes entries of an older term',
+    bug: 'accepts entries from an older term',
     line: '        if term < self.term:\n',
-    instead: '        if False:\n',
+    replacement: '        if False:\n',
     found: 'stale',
   },
 ];
 
-test('finds each mistake that is planted in the node in Python', async () => {
+test('detects each bug that is injected into the Python node', async () => {
   const source = readFileSync(python, 'utf8');
   const tried = await Promise.all(
-    planted.map(async ({ line, instead, mistake }, k) => {
-      expect(source.split(line), `node.py has this line once: ${line}`).toHaveLength(2);
+    planted.map(async ({ line, replacement, bug }, k) => {
+      expect(
+        source.split(line),
+        `node.py must contain this line exactly once: ${line}`,
+      ).toHaveLength(2);
       const program = bench.file(
         `planted-${k}.py`,
-        source.replace(line, () => instead),
+        source.replace(line, () => replacement),
       );
       const { name, contract, file, port, target } = await districtOf(`planted-${k}`);
       const transport = () => udpTcp({ discovery: contract.discovery, tcpPort: port });
@@ -208,11 +219,11 @@ test('finds each mistake that is planted in the node in Python', async () => {
       startPython(program, file);
       const { verdicts } = await trial;
       const failed = verdicts.flatMap(({ id, verdict }) => (verdict === 'failed' ? [id] : []));
-      return { mistake, failed };
+      return { bug, failed };
     }),
   );
-  for (const [k, { found, mistake }] of planted.entries()) {
-    expect(tried[k]?.mistake).toBe(mistake);
-    expect(tried[k]?.failed, mistake).toContain(found);
+  for (const [k, { found, bug }] of planted.entries()) {
+    expect(tried[k]?.bug).toBe(bug);
+    expect(tried[k]?.failed, bug).toContain(found);
   }
 }, 150_000);

@@ -1,6 +1,7 @@
 /**
- * An operator changes the contract of a running district of real processes. No node is lost
- * meanwhile, and a node that starts later with an old file learns the contract in force.
+ * An operator changes the cluster configuration (`contract`) of a running district of real
+ * processes. No node leaves the cluster during the change, and a node that starts later with an
+ * outdated file learns the active configuration.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
@@ -35,7 +36,7 @@ const file = (timing: object, name = 'timing.json') => bench.file(name, { timing
 const refusalsOf = ({ lines }: Process) => lines.filter(({ kind }) => kind === 'refused');
 
 describe('greenwave contract', () => {
-  test('rejects changes that are not possible, with every problem, and proposes nothing', async () => {
+  test('rejects invalid changes, lists every problem, and proposes nothing', async () => {
     const raised = file({ rightHorizonMs: 60_000, leaseMs: 9_000, retryMs: 9_000 });
     const sound = await greenwave(raised, run.file);
     expect(sound.code).toBe(2);
@@ -45,16 +46,16 @@ describe('greenwave contract', () => {
     const moved = { ...run.district, discovery: { port: discoveryPort(12) } };
     const other = await greenwave(bench.file('moved.json', moved), run.file);
     expect(other.code).toBe(2);
-    expect(other.stderr).toContain('discovery cannot be changed while a district runs');
+    expect(other.stderr).toContain('discovery cannot be changed while a district is running');
     const shape = await greenwave(file({ beatMs: 'fast', beat: 3 }, 'shape.json'), run.file);
     expect(shape.code).toBe(2);
     expect(shape.stderr).toContain('2 problems; nothing was proposed');
     const taken = await greenwave(run.file, '--withdraw');
     expect(taken).toMatchObject({ code: 2 });
-    expect(taken.stderr).toContain('no change of the contract is half-way');
+    expect(taken.stderr).toContain('no contract change is pending');
   }, 90_000);
 
-  test('changes all nodes, and prints when each was ready and when it followed', async () => {
+  test('reconfigures all nodes, and prints when each node was ready and when it applied the change', async () => {
     const before = await statusOf();
     expect(Object.values(before.contract)).toEqual([['n1', 'n2', 'n3']]);
     const { code, said, stderr } = await greenwave(
@@ -81,16 +82,17 @@ describe('greenwave contract', () => {
     }
     const again = await greenwave(file({ beatMs: beatMs - 40 }), run.file);
     expect(again).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('runs by this contract already');
+    expect(again.stdout).toContain('already uses this configuration');
   }, 90_000);
 
-  test('names absent nodes, which learn the contract in force from their store or with the old file alone', async () => {
+  test('lists absent nodes, which learn the active configuration on restart, with or without their store', async () => {
     const { leader = '' } = (await run.nodes.get('n1')?.fact('election.elected')) ?? {};
     const away = leader === 'n3' ? 'n2' : 'n3';
     run.nodes.get(away)?.signal('SIGKILL');
     await run.nodes.get(away)?.ended();
     await inView(run.nodes.get('n1') as Process, 1);
-    // The operator need not know the contract in force: the whole file is compared with it.
+    // The operator can pass a complete district file, which is compared with the active
+    // configuration.
     const whole = bench.file('new.json', { ...run.district, timing: { retryMs: retryMs - 50 } });
     const { code, said } = await greenwave(whole, '--json');
     expect(said()).toMatchObject({ outcome: 'changed', absent: [away] });

@@ -1,6 +1,6 @@
 /**
- * After an uncaught error a process leaves its lamps safe, writes a report and exits with code 4.
- * `greenwave up` restarts a node that crashed, but not one that was killed.
+ * After an uncaught error, a process leaves its lamps in a safe state, writes a crash report and
+ * exits with code 4. `greenwave up` restarts a node that crashed, but not a node that was killed.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,14 +17,14 @@ afterEach(() => bench.clear());
 
 interface Failing {
   readonly how: 'throw' | 'reject';
-  /** The delay after the process has printed `at`. */
+  /** Delay between the process printing the text `at` and the failure. */
   readonly afterMs: number;
   readonly at: string;
-  /** An argument by which the failing process is recognized. */
+  /** A command-line argument that identifies the process that should fail. */
   readonly in: string;
 }
 
-/** The module that makes a process fail in this way. */
+/** Returns the URL of a preload module that injects the given failure. */
 const thrower = ({ how, afterMs, at, in: word }: Failing): string =>
   `${new URL(`./uncaught-error.mjs?how=${how}&afterMs=${afterMs}&at=${at}&in=${word}`, import.meta.url)}`;
 
@@ -42,7 +42,7 @@ const lampLines = ({ lines }: Process) =>
 const isGreen = (run: Process) =>
   Object.values(lampLines(run).at(-1)?.lamps ?? {}).includes('green');
 
-/** One intersection, with its own key and its own folders for all files. */
+/** Sets up a single intersection with its own key and its own data directories. */
 const crossing = async (place: number) => {
   const district = crossroads(1, discoveryPort(place), `crash-${place}`);
   const file = bench.file('district.json', district);
@@ -62,7 +62,7 @@ const crossing = async (place: number) => {
   return { district, file, key, node, lamps };
 };
 
-test('a node that crashes leaves its lamps safe, writes a report, and exits with code 4', async () => {
+test('a node that crashes leaves its lamps in a safe state, writes a crash report, and exits with code 4', async () => {
   const { district, key, node, lamps } = await crossing(6);
   const driver = lamps();
   await driver.until('lamps', () => lampLines(driver).length > 0);
@@ -74,11 +74,13 @@ test('a node that crashes leaves its lamps safe, writes a report, and exits with
   expect(report.error.message).toBe('thrown for a test');
   expect(report.error.stack).toContain('uncaught-error.mjs');
   expect(report.lines.length).toBeGreaterThan(20);
-  expect(failed.stdout).toContain(`n1 crashed: thrown for a test; the report is ${report.path}`);
+  expect(failed.stdout).toContain(
+    `n1 crashed: thrown for a test; the crash report is in ${report.path}`,
+  );
   const secrets = readFileSync(key, 'utf8').match(/[A-Za-z0-9_+/-]{40,}/g) ?? [];
   expect(secrets.length).toBeGreaterThan(0);
   for (const secret of secrets) expect(report.text).not.toContain(secret);
-  // Granted greens run out. Then no node commands the lamps, so they flash.
+  // Once the commanded greens expire, no node controls the lamps, so they start flashing.
   const isFlashing = () => lampLines(driver).at(-1)?.lamps['NS']?.startsWith('flashing');
   await driver.until('flashing', isFlashing);
   const judge = createJudge(district.intersections);
@@ -99,7 +101,7 @@ const bulbsOf = (group: string) =>
     return readFileSync(path, 'utf8').trim() === '1';
   });
 
-test('a lamp driver that crashes leaves its lamps red, and latched until an operator has looked', async () => {
+test('a lamp driver that crashes leaves its lamps red, and stays latched until an operator clears it', async () => {
   const { file, node, lamps } = await crossing(7);
   const driver = lamps({ how: 'throw', afterMs: 500, at: ':%22green', in: 'lamps' });
   await driver.until('lamps', () => lampLines(driver).length > 0);
@@ -109,16 +111,16 @@ test('a lamp driver that crashes leaves its lamps red, and latched until an oper
   for (const group of ['NS', 'EW']) expect(bulbsOf(group)).toEqual(['red']);
   const [report] = reports();
   expect(report).toMatchObject({ name: 'lamps', how: 'uncaughtException' });
-  expect(driver.stderr).toContain(`the report is ${report.path}`);
+  expect(driver.stderr).toContain(`the crash report is in ${report.path}`);
   const next = lamps();
   const said = (text: string) =>
     next.lines.some((line) => line.kind === 'error' && line.message.includes(text));
-  await next.until('still latched', () => said('its process crashed: thrown for a test'));
+  await next.until('still latched', () => said('the process crashed: thrown for a test'));
   expect(await bench.start('clear', 'x1', file, '--latch', bench.path('latches')).ended()).toBe(0);
   await next.until('green', () => isGreen(next), 60_000);
 }, 120_000);
 
-test('greenwave up restarts a crashed node after growing delays, and never one that was killed', async () => {
+test('greenwave up restarts a crashed node with exponential backoff, but never restarts a killed node', async () => {
   const file = bench.file('district.json', crossroads(2, discoveryPort(8), 'crash-up'));
   const failing: Failing = { how: 'throw', afterMs: 1_000, at: 'kind', in: 'n2' };
   const up = bench.launch(['up', file, '--json', '--crashes', bench.path('crashes')], {
@@ -130,7 +132,7 @@ test('greenwave up restarts a crashed node after growing delays, and never one t
     processLines('n2').flatMap(({ standing, how = '' }) => (standing === 'ended' ? [how] : []));
   await up.until('a third crash', () => ends().length >= 3, 60_000);
   const waits = ends().map((how) => {
-    const [, s] = /^ended with exit code 4; it is started again in ([\d.]+) s$/.exec(how) ?? [];
+    const [, s] = /^exited with code 4; restarting in ([\d.]+) s$/.exec(how) ?? [];
     return Number(s);
   });
   for (const [k, s] of waits.slice(0, 3).entries()) {
@@ -140,7 +142,10 @@ test('greenwave up restarts a crashed node after growing delays, and never one t
   expect(reports().length).toBeGreaterThanOrEqual(3);
   const [begun] = processLines('n1');
   process.kill(begun?.pid ?? 0, 'SIGKILL');
-  await up.until('the end of n1', () => processLines('n1').at(-1)?.how === 'was ended by SIGKILL');
+  await up.until(
+    'n1 to exit',
+    () => processLines('n1').at(-1)?.how === 'was terminated by SIGKILL',
+  );
   await up.until('a fourth crash', () => ends().length >= 4);
   expect(processLines('n1').filter(({ standing }) => standing === 'started')).toHaveLength(1);
   up.signal('SIGTERM');

@@ -1,6 +1,6 @@
 /**
- * An artificial district of simple crossroads with short greens, so that tests soon see stages
- * change.
+ * A synthetic district of simple four-way intersections. Green times are short, so that stage
+ * changes occur early in a test.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 
@@ -36,7 +36,7 @@ export const crossroad = (place: number): Intersection => ({
   ],
 });
 
-/** `count` crossroads in a row, with discovery at `port`. */
+/** Creates a district with `count` intersections in a row that uses `port` for discovery. */
 export const crossroads = (count: number, port: number, name = 'crossroads'): DistrictFile => {
   const places = Array.from({ length: count }, (_, k) => k + 1);
   return {

@@ -1,7 +1,7 @@
 /**
- * A node whose disk is full, at the start or later, reports it and stops voting, but its lamps go
- * on. A journal on a full disk goes on when there is room. The disk is a file system in memory, so
- * these tests need the right to mount one.
+ * A node whose disk is full, at startup or later, reports the error and stops voting, but continues
+ * to control its lamps. A journal on a full disk resumes once space is available. The disk is a
+ * tmpfs, so these tests need permission to mount file systems.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -53,7 +53,7 @@ const start = (port: number): Process => {
 };
 
 const saying = (node: Process, text: RegExp) =>
-  node.until(`an error that says ${text}`, () =>
+  node.until(`an error matching ${text}`, () =>
     node.lines.find((line) => line.kind === 'error' && text.test(line.message)),
   );
 
@@ -64,8 +64,8 @@ const greenAfter = (node: Process, from: number) =>
       .some((line) => line.kind === 'lamps' && Object.values(line.lamps).includes('green')),
   );
 
-test('a disk that is full at the start is reported, and the node shows lamps all the same', async (test) => {
-  if (!isMounted) test.skip('this user may not mount a file system');
+test('a node reports a disk that is full at startup, and still controls its lamps', async (test) => {
+  if (!isMounted) test.skip('no permission to mount a file system');
   fill();
   const node = start(discoveryPort(14));
   await saying(node, /cannot be used as a store: the disk is full.*runs its lamps/);
@@ -73,17 +73,21 @@ test('a disk that is full at the start is reported, and the node shows lamps all
   expect(node.code).toBeUndefined();
 }, 60_000);
 
-test('a disk that fills up is reported once, the node stops voting, and its lamps go on', async (test) => {
-  if (!isMounted) test.skip('this user may not mount a file system');
+test('when the disk fills up, the node reports it once, stops voting, and continues to control its lamps', async (test) => {
+  if (!isMounted) test.skip('no permission to mount a file system');
   const node = start(discoveryPort(15));
   await node.fact('replica.committed', ({ command }) => command.kind === 'plan.adopt');
   await greenAfter(node, 0);
   fill();
   const from = node.lines.length;
-  // Every commit is written, so nodes that join soon find the disk full.
+  // Add nodes to trigger commits. Every commit is persisted, so a write soon fails on the full
+  // disk.
   const more = bench.file('more.json', crossroads(5, discoveryPort(15)));
   for (const id of ['n2', 'n3', 'n4', 'n5']) bench.start('node', more, id, '--json');
-  await saying(node, /the store cannot be written, so this node votes no more: the disk is full/);
+  await saying(
+    node,
+    /the store cannot be written, so this node has stopped voting: the disk is full/,
+  );
   await greenAfter(node, from);
   const told = node.lines.filter(
     (line) => line.kind === 'error' && /disk is full/.test(line.message),
@@ -92,15 +96,15 @@ test('a disk that fills up is reported once, the node stops voting, and its lamp
   expect(node.code).toBeUndefined();
 }, 60_000);
 
-test('a journal on a disk that was full goes on when there is room, with whole lines', async (test) => {
-  if (!isMounted) test.skip('this user may not mount a file system');
+test('a journal on a full disk resumes with complete lines once space is available', async (test) => {
+  if (!isMounted) test.skip('no permission to mount a file system');
   const file = bench.file('crossroads.json', crossroads(1, discoveryPort(0)));
   const [journal, socket] = [join(disk, 'lamps.jsonl'), bench.path('s')];
   const driver = bench.launch(['lamps', file, 'x1', '--socket', socket, '--json'], {
     via: ['sh', '-c', `exec "$@" >> ${journal}`, 'sh'],
   });
   let words = 0;
-  /** Each wrong word becomes a line of the journal. */
+  /** Sends an invalid message, for which the driver writes one journal line. */
   const say = () =>
     vi.waitFor(
       () =>
@@ -118,7 +122,7 @@ test('a journal on a disk that was full goes on when there is room, with whole l
   await say();
   fill();
   const sizes = new Set<number>();
-  // The last page of the file is filled, too.
+  // Keep writing until the last allocated page of the journal file is also full.
   while (!sizes.has(statSync(journal).size) || words < 60) {
     sizes.add(statSync(journal).size);
     await say();

@@ -1,4 +1,4 @@
-/** Starts a district of real node processes for a test, and waits until it has agreed on a plan. */
+/** Starts a district of real node processes for a test, and waits until it has committed a plan. */
 
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
@@ -10,15 +10,18 @@ export interface Running {
   readonly lamps: Process;
   readonly nodes: ReadonlyMap<string, Process>;
   readonly leader: string;
-  /** Starts a node again with the store that it had. */
+  /** Restarts a node with its existing store. */
   readonly start: (node: string) => Process;
 }
 
-/** Each node is a process with its own store. One process drives all lamps. */
+/**
+ * Starts each node as a process with its own store, and one lamp driver process for all
+ * intersections.
+ */
 export const startDistrict = async (
   bench: Bench,
   district: DistrictFile,
-  /** Further arguments for a node. */
+  /** Returns additional command-line arguments for a node. */
   more: (node: string) => readonly string[] = () => [],
 ): Promise<Running> => {
   const file = bench.file(`${district.name}.json`, district);
@@ -41,7 +44,8 @@ export const startDistrict = async (
   }
   const first = all[0] as Process;
   await first.fact('election.elected');
-  // On a busy machine the first leader may have been replaced meanwhile.
+  // Use the latest election result, because the first leader may already have been replaced on a
+  // busy host.
   const leaders = first.lines.flatMap((line) =>
     line.kind === 'fact' && line.event.type === 'election.elected' ? [line.event.leader] : [],
   );
@@ -49,7 +53,7 @@ export const startDistrict = async (
   return { district, file, lamps, nodes, start, leader };
 };
 
-/** Waits until the node's view contains `count` peers. */
+/** Waits until the node's membership view contains `count` peers. */
 export const inView = (node: Process, count: number) =>
   node.until(`${count} peers in the view`, () => viewOf(node).size === count);
 
@@ -66,6 +70,6 @@ export const viewOf = ({ lines }: Process): Set<string> => {
 export const isPlan = ({ command }: Extract<Fact, { type: 'replica.committed' }>) =>
   command.kind === 'plan.adopt';
 
-/** The first entry that a new leader commits. */
+/** True for `term.open`, the first entry that a new leader commits. */
 export const opensTerm = ({ command }: Extract<Fact, { type: 'replica.committed' }>) =>
   command.kind === 'term.open';

@@ -1,6 +1,7 @@
 /**
- * The commands for a running district in the README and docs/traffic-control.md work as printed.
- * Those of docs/commands.md and docs/add-an-intersection.md have their own tests.
+ * Checks that the commands for a running district in README.md and docs/traffic-control.md work as
+ * documented. The commands in docs/commands.md and docs/add-an-intersection.md are tested
+ * separately.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,13 +14,16 @@ const bench = new Bench();
 let up: Process;
 let district: string;
 
-/** The command lines of a page, without the program's name and comments. */
+/** Returns the `npx greenwave` commands in a document, without the program name and comments. */
 const commandsOf = (page: string): string[] =>
   blocksOf(page, 'sh').flatMap((block) =>
     [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(([, words = '']) => words),
   );
 const nameOf = (words: string): string => words.split(' ')[0] ?? '';
-/** Each command once, `preempt` last: while a call is in force, `priority` has no effect. */
+/**
+ * The distinct commands, with `preempt` after `priority`, because `priority` has no effect during a
+ * preemption.
+ */
 const commands = [...new Set(['README.md', 'docs/traffic-control.md'].flatMap(commandsOf))].sort(
   (one, other) => nameOf(other).localeCompare(nameOf(one)),
 );
@@ -27,7 +31,7 @@ const simulations = commands.filter((words) => words.startsWith('simulate'));
 
 beforeAll(async () => {
   const shipped = JSON.parse(readFileSync(join(ROOT, 'districts/arterial.json'), 'utf8'));
-  // No other district of this test run uses this port.
+  // Use a discovery port that is unique within this test run.
   const discovery = { port: discoveryPort(10) };
   district = bench.file('arterial.json', { ...shipped, discovery });
   up = bench.start('up', district, '--no-page', '--no-traffic', '--json');
@@ -37,13 +41,13 @@ beforeAll(async () => {
 }, 130_000);
 afterAll(() => bench.clear(), 60_000);
 
-test('the pages contain commands of each kind', () => {
+test('the documents contain each expected command', () => {
   const names = new Set(commands.map(nameOf));
   expect([...names].sort()).toEqual(['preempt', 'priority', 'simulate', 'status']);
 });
 
 test.each(commands.filter((words) => !simulations.includes(words)))(
-  'works on a running district: greenwave %s',
+  'greenwave %s succeeds on a running district',
   async (words) => {
     const process = bench.start(...words.split(' '), district);
     expect(await process.ended(150_000), process.stderr).toBe(0);
@@ -52,11 +56,11 @@ test.each(commands.filter((words) => !simulations.includes(words)))(
 );
 
 test.each(simulations)(
-  'works: greenwave %s',
+  'greenwave %s finds no violations',
   async (words) => {
     const process = bench.start(...words.split(' '));
     expect(await process.ended(150_000), process.stderr).toBe(0);
-    expect(process.stdout).toContain('no violation');
+    expect(process.stdout).toContain('no violations');
   },
   180_000,
 );

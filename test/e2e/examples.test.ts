@@ -1,7 +1,7 @@
 /**
- * Every example in the help of a command, and so in docs/commands.md, works as printed. The
- * examples run in a copy of the program whose district has its own ports, so that it meets no other
- * district.
+ * Checks that every example in a command's help, and therefore in docs/commands.md, works as
+ * documented. The examples run in a copy of the package whose district has its own ports, which
+ * isolates it from other districts.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,22 +14,22 @@ import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../simulation/traff
 import { ROOT } from '../source-text.ts';
 import { Bench, discoveryPort } from './processes.ts';
 
-/** The limit of every wait. It is generous because test machines are busy. */
+/** Timeout for every wait. It is generous because test hosts are often busy. */
 const WAIT_MS = 120_000;
 /**
- * These need a node that is started after them, or one that has failed. `conform.test.ts` and
- * `metrics/metrics.test.ts` run them.
+ * Commands that need a node to start after them or to have failed. They are covered by
+ * `conform.test.ts` and `metrics/metrics.test.ts`.
  */
 const ELSEWHERE = ['conform', 'acknowledge'];
-/** Operators' commands that need no running district. */
+/** Operator commands that do not need a running district. */
 const OFFLINE = ['key', 'recover'];
 
-tellSumoLeftOut('that the examples with SUMO work as printed');
+tellSumoLeftOut('the command examples that need SUMO');
 
 const bench = new Bench();
 const running = new Set<ChildProcess>();
 
-/** Types a line into a shell. `out` collects the output. */
+/** Runs a command line in a shell, and collects its output in `out`. */
 const type = (line: string) => {
   const [path, tmp] = [`${bench.path('bin')}:${process.env['PATH']}`, bench.path('tmp')];
   const env = { ...process.env, PATH: path, TMPDIR: tmp, XDG_STATE_HOME: tmp, NO_COLOR: '1' };
@@ -46,7 +46,8 @@ const type = (line: string) => {
 };
 
 /**
- * The output that an example shows. Numbers differ from run to run, and `…` stands for any text.
+ * Converts an example's documented output to a pattern. Numbers match any value, and `…` matches
+ * any text.
  */
 const printed = (text: string): RegExp =>
   new RegExp(
@@ -56,7 +57,7 @@ const printed = (text: string): RegExp =>
       .replace(/\b[0-9a-f]{8}\b|\d+(\\\.\d+)?( m?s\b)?/g, (_, _fraction, unit) =>
         unit === undefined ? '[\\da-f.]+' : '[\\d.]+ m?s',
       )
-      // The width of a table's column depends on its numbers.
+      // Column widths depend on the numbers in the table.
       .replace(/ {2,}/g, ' +')
       .replace(/─+/g, '─+')
       .replace('backup', '(backup|leader)'),
@@ -64,7 +65,7 @@ const printed = (text: string): RegExp =>
 
 const until = async (is: () => boolean, what: string) => {
   for (const start = performance.now(); !is(); ) {
-    if (performance.now() - start > WAIT_MS) throw new Error(`waited in vain for ${what}`);
+    if (performance.now() - start > WAIT_MS) throw new Error(`timed out waiting for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 };
@@ -79,8 +80,8 @@ const works = async ({ run, prints, isEndless }: Example) => {
   }
   const [code] = await typed.ended;
   expect(typed.out).toMatch(wanted);
-  // A command that is stopped while it starts may have checked nothing yet (1), or end by the
-  // signal (null).
+  // A command that is interrupted during startup may exit with 1, because it has checked nothing
+  // yet, or be terminated by the signal (null).
   expect(isEndless ? [0, 1, null] : [0]).toContain(code);
 };
 
@@ -133,7 +134,7 @@ describe('on a running district', () => {
   beforeAll(async () => {
     up = type('exec greenwave up --data store --no-traffic --json');
     const isPlanned = () => /"kind":"plan.adopt"[^\n]*"id":"a6"/.test(up.out);
-    await until(isPlanned, 'a plan for all');
+    await until(isPlanned, 'a plan for all intersections');
   }, WAIT_MS);
   afterAll(async () => {
     up.child.kill('SIGINT');
@@ -143,13 +144,13 @@ describe('on a running district', () => {
   test.each(ours.filter(({ needsDistrict }) => needsDistrict))('$run', works, 2 * WAIT_MS);
 });
 
-describe('without one', () => {
+describe('without a running district', () => {
   test.each(ours.filter(({ needsDistrict }) => !needsDistrict))('$run', works, 2 * WAIT_MS);
 });
 
-describe.skipIf(!isInstalled)('with a scenario of SUMO', () => {
+describe.skipIf(!isInstalled)('with a SUMO scenario', () => {
   const { folder, config } = isInstalled ? makeSmallTown() : { folder: '', config: '' };
-  /** The scenario, ended after some seconds. */
+  /** Copies the scenario to a directory and sets its end time to `endS` seconds. */
   const put = (place: string, endS: number) => {
     cpSync(folder, bench.path(place), { recursive: true });
     const text = readFileSync(config, 'utf8');
@@ -164,7 +165,7 @@ describe.skipIf(!isInstalled)('with a scenario of SUMO', () => {
   test.each(withSumo)('$run', works, 2 * WAIT_MS);
 });
 
-describe('with a machine of the user', () => {
+describe('with a user-defined machine', () => {
   beforeAll(() => {
     bench.file('package.json', { name: 'lamps', type: 'module' });
     const machine = `import { setup } from 'xstate';
@@ -177,7 +178,7 @@ export const lampMachine = setup({}).createMachine({
     writeFileSync(bench.path('machine.js'), machine);
   });
 
-  test('there is one such example', () => {
+  test('only the generate example needs a user-defined machine', () => {
     expect(others.map(({ name }) => name)).toEqual(['generate']);
   });
   test.each(others)('$run', works, 2 * WAIT_MS);

@@ -26,7 +26,7 @@ const verdictOf = ({ district, lamps }: Running) => {
   return judge.verdict().unsafe;
 };
 
-test('after the leader is killed another leads, the plan stays, and no other lamp stops', async () => {
+test('when the leader is killed, a new leader is elected, the plan is unchanged, and the other intersections keep cycling', async () => {
   const run = await startDistrict(bench, crossroads(5, discoveryPort(1)));
   const { nodes, lamps, leader } = run;
   const killed = nodes.get(leader) as Process;
@@ -42,7 +42,7 @@ test('after the leader is killed another leads, the plan stays, and no other lam
     await inView(node, 3);
   }
   const intersection = `x${leader.slice(1)}`;
-  await lamps.until('flashing where the node died', () =>
+  await lamps.until('flashing at the killed node’s intersection', () =>
     lamps.lines.some(
       (line) =>
         line.kind === 'lamps' &&
@@ -53,7 +53,7 @@ test('after the leader is killed another leads, the plan stays, and no other lam
   );
   for (const [id] of others) {
     const other = `x${id.slice(1)}`;
-    await lamps.until(`greens at ${other} after the death`, () => greens(lamps, other, t) >= 2);
+    await lamps.until(`greens at ${other} after the kill`, () => greens(lamps, other, t) >= 2);
   }
   for (const [id, node] of others) {
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
@@ -61,7 +61,7 @@ test('after the leader is killed another leads, the plan stays, and no other lam
   expect(verdictOf(run)).toEqual([]);
 }, 90_000);
 
-test('when a minority of the voters is killed at once, the plan stays, and restarted nodes catch up', async () => {
+test('when a minority of voters is killed simultaneously, the plan is unchanged and the restarted nodes catch up', async () => {
   const run = await startDistrict(bench, crossroads(5, discoveryPort(2)));
   const { nodes, start, leader, lamps } = run;
   const victims = [leader, [...nodes.keys()].find((id) => id !== leader) ?? ''];
@@ -74,14 +74,14 @@ test('when a minority of the voters is killed at once, the plan stays, and resta
     commit = Math.max(commit, opened.index);
   }
   const t = Date.now();
-  const returned = victims.map((victim) => ({ victim, again: start(victim) }));
-  for (const { victim, again } of returned) {
-    await inView(again, 4);
-    await again.until(
+  const returned = victims.map((victim) => ({ victim, restarted: start(victim) }));
+  for (const { victim, restarted } of returned) {
+    await inView(restarted, 4);
+    await restarted.until(
       `commit ${commit}`,
       () =>
-        again.findFact('replica.committed', ({ index }) => index >= commit) ??
-        again.findFact('replica.restored', ({ index }) => index >= commit),
+        restarted.findFact('replica.committed', ({ index }) => index >= commit) ??
+        restarted.findFact('replica.restored', ({ index }) => index >= commit),
     );
     const other = `x${victim.slice(1)}`;
     await lamps.until(`greens at ${other}`, () => greens(lamps, other, t) >= 1);
@@ -93,7 +93,7 @@ test('when a minority of the voters is killed at once, the plan stays, and resta
   expect(verdictOf(run)).toEqual([]);
 }, 90_000);
 
-test('a node that is stopped leaves every view at once', async () => {
+test('a node that shuts down is removed from every membership view immediately', async () => {
   const run = await startDistrict(bench, crossroads(3, discoveryPort(3)));
   const { nodes, leader } = run;
   const stopped = [...nodes.keys()].find((id) => id !== leader) ?? '';
@@ -112,7 +112,7 @@ test('a node that is stopped leaves every view at once', async () => {
   expect(verdictOf(run)).toEqual([]);
 }, 60_000);
 
-test('a leader that is stopped hands over its leadership', async () => {
+test('a leader that shuts down transfers its leadership', async () => {
   const { nodes, leader } = await startDistrict(bench, crossroads(3, discoveryPort(4)));
   const process = nodes.get(leader) as Process;
   process.signal('SIGTERM');

@@ -1,7 +1,7 @@
 /**
- * A stranger floods real nodes, with and without keys: twenty thousand datagrams a second (noise,
- * valid messages and recordings by turns), or hundreds of connections. No node is suspected, no
- * leader is elected, and no lamp is late.
+ * Floods real nodes, with and without keys, with 20,000 datagrams per second (alternating noise,
+ * well-formed messages and replays) or with hundreds of connections. No node may be suspected, no
+ * election may occur, and no lamp change may be late.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,12 +19,12 @@ const bench = new Bench();
 afterAll(() => bench.clear());
 
 /**
- * Packets or connections per second. The flooding process itself can make no more connections on
+ * Packets or connections per second. The connection rate is the most that the flooder can reach on
  * one core.
  */
 const RATES = { datagrams: 20_000, connections: 500 };
 const SECONDS = 10;
-/** A tick of the kernel, the unit of processor time in /proc. In milliseconds. */
+/** Length of a kernel clock tick, which is the unit of CPU time in /proc. */
 const TICK_MS = 10;
 
 const flooder = fileURLToPath(new URL('./flooder.mjs', import.meta.url));
@@ -48,13 +48,16 @@ const flooded = async (port: number, rate: number, doors: readonly string[]): Pr
   return JSON.parse(said);
 };
 
-/** The processor time that a process has used. In milliseconds. */
+/** Returns the CPU time that a process has used, in milliseconds. */
 const cpuMsOf = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 };
 
-/** How long each amber was shown, by the monotonic clock of the driver's host. In milliseconds. */
+/**
+ * Returns the duration of each amber in milliseconds, measured by the monotonic clock of the
+ * driver's host.
+ */
 const ambersOf = ({ lines }: Process, since: number) => {
   const began = new Map<string, number>();
   const lasted: number[] = [];
@@ -95,10 +98,10 @@ describe.skipIf(process.platform !== 'linux').each([
     expect(doors).toHaveLength(3);
   }, 60_000);
 
-  // A host that stands still for half a second makes a node silent without any flood, so there is a
-  // second try. What the flood causes, it causes again.
+  // Retry once, because a host pause of half a second makes a node unresponsive even without a
+  // flood. A failure that the flood causes will recur.
   test.each(['datagrams', 'connections'] as const)(
-    'suspect nobody, elect nobody, and change all lamps on time while a stranger floods them with %s',
+    'suspect no peer, hold no election, and change all lamps on time while flooded with %s',
     { retry: 1, timeout: 120_000 },
     async (way) => {
       const nodes = [...run.nodes.values()];
@@ -113,8 +116,8 @@ describe.skipIf(process.platform !== 'linux').each([
       );
       const rate = Math.round(told.sent / told.seconds);
       process.stdout.write(
-        `${rate} ${way} a second for ${SECONDS} s, ${told.recorded} words recorded before; nodes ${which} ` +
-          `took ${shares.map((share) => `${share.toFixed(0)} %`).join(', ')} of a processor\n`,
+        `${rate} ${way} per second for ${SECONDS} s, ${told.recorded} messages recorded; nodes ${which} ` +
+          `used ${shares.map((share) => `${share.toFixed(0)} %`).join(', ')} of one CPU core\n`,
       );
       expect(told.recorded).toBeGreaterThan(10);
       expect(rate).toBeGreaterThan(RATES[way] / 2);
@@ -122,19 +125,19 @@ describe.skipIf(process.platform !== 'linux').each([
         const since = lines.slice(marks[k]);
         const facts = since.flatMap((line) => (line.kind === 'fact' ? [line.event] : []));
         expect(facts.filter(isChange)).toEqual([]);
-        // Each reason is logged at most once a second.
+        // Each rejection reason is logged at most once per second.
         const refusals = since.filter(({ kind }) => kind === 'refused' || kind === 'error');
         expect(refusals.length).toBeGreaterThan(0);
         expect(refusals.length).toBeLessThan(5 * (SECONDS + 5));
       }
-      // An amber always lasts one second, so a difference shows how late a lamp was. There are too
-      // few ambers for a percentile, so none may be late.
+      // Every amber should last one second, so any deviation measures the lateness of a lamp
+      // change. There are too few samples for a percentile, so check the maximum.
       const lateMs = ambersOf(run.lamps, lampsSince)
         .map((ms) => Math.abs(ms - 1000))
         .sort((a, b) => a - b);
       const mostMs = lateMs.at(-1) ?? Number.NaN;
       process.stdout.write(
-        `lamps: ${lateMs.length} ambers, late p50 ${lateMs[lateMs.length >> 1]?.toFixed(1)} ms, at most ${mostMs.toFixed(1)} ms\n`,
+        `lamps: ${lateMs.length} ambers, lateness p50 ${lateMs[lateMs.length >> 1]?.toFixed(1)} ms, max ${mostMs.toFixed(1)} ms\n`,
       );
       expect(lateMs.length).toBeGreaterThan(2);
       expect(mostMs).toBeLessThan(100);

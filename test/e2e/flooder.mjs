@@ -1,10 +1,9 @@
 /**
- * Records the messages of a multicast group for a moment, then floods the group or the TCP ports of
- * nodes. At the end it prints how much it really sent. Only for nodes that a test started on this
- * host.
+ * Briefly records the messages of a multicast group, then floods the group or the nodes' TCP ports,
+ * and finally prints how much it sent. Use only against nodes that a test has started on this host.
  *
- * Arguments: port and group, packets or connections per second, seconds, and for connections the
- * TCP ports of the nodes.
+ * Arguments: multicast port, multicast group, packets or connections per second, duration in
+ * seconds, and, for a connection flood, the nodes' TCP ports.
  */
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
@@ -15,7 +14,10 @@ const [port, group, aSecond, seconds, ...doors] = process.argv
   .map((text, k) => (k === 1 ? text : Number(text)));
 const RECORD_MS = 2000;
 const RECORDED_MAX = 500;
-/** Simultaneous connections: more than a node accepts from one host. */
+/**
+ * Maximum number of concurrent connections. It exceeds the number that a node accepts from one
+ * host.
+ */
 const OPEN_MAX = 600;
 
 const socket = createSocket({ type: 'udp4', reuseAddr: true });
@@ -79,7 +81,7 @@ const flood = () => {
       console.log(JSON.stringify({ sent, recorded: recorded.length, seconds: passedMs / 1000 }));
       process.exit();
     }
-    // Overdue packets are sent at once, up to a short burst.
+    // Send overdue packets immediately, but limit the burst size.
     const due = Math.min((passedMs * aSecond) / 1000, sent + aSecond / 20);
     for (; sent < due; sent += 1) send(sent);
     setTimeout(go, 1);

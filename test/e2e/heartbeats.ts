@@ -1,11 +1,11 @@
-/** The times of heartbeats, from the journal of the node that received them. */
+/** Measures heartbeat intervals from the journal of the receiving node. */
 import { expect } from 'vitest';
 import { lan } from '../../protocol/district/timing.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
 const median = (sorted: readonly number[]): number => sorted[sorted.length >> 1] ?? 0;
 
-/** When `by` received heartbeats of `peer`. */
+/** Returns the times at which the node `by` received heartbeats from `peer`. */
 export const beatsOf = (lines: readonly JournalLine[], by: string, peer: string): number[] =>
   lines.flatMap((line) =>
     line.kind === 'heard' && line.node === by && line.type === 'detector.beat' && line.peer === peer
@@ -15,7 +15,7 @@ export const beatsOf = (lines: readonly JournalLine[], by: string, peer: string)
 
 interface Beats {
   readonly lines: readonly JournalLine[];
-  /** The node that received them. */
+  /** The node that received the heartbeats. */
   readonly by: string;
   readonly peers: readonly string[];
 }
@@ -31,8 +31,8 @@ const figuresOf = ({ lines, by, peers }: Beats) =>
   });
 
 /**
- * Prints the intervals of heartbeats, and expects them to be as regular as those of `others` in the
- * same period, which were not disturbed. A busy machine delays all of them alike.
+ * Prints the heartbeat intervals, and asserts that they are as regular as those of the undisturbed
+ * control group `others` in the same period. A busy host delays both groups equally.
  */
 export const expectBeats = (beats: Beats, others: Beats): void => {
   const [figures, usual] = [figuresOf(beats), figuresOf(others)];

@@ -1,7 +1,7 @@
 /**
- * For ten minutes the output of a lamp driver is paused, closed and full by turns. Its lamps change
- * as punctually as those of a free driver, which gets the same commands at the same time: so a busy
- * machine makes both late. HELD_OUTPUT_S shortens the ten minutes, to try it out.
+ * For ten minutes, a lamp driver's output is alternately paused, closed and full. Its lamps must
+ * change as punctually as those of an unobstructed driver that receives the same commands at the
+ * same time, so that a busy host delays both equally. Set HELD_OUTPUT_S for a shorter run.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,23 +24,23 @@ import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { SOON, send, startLamps } from '../cabinet/start-lamps.ts';
 
 const SECONDS = Number(process.env['HELD_OUTPUT_S'] ?? 600);
-/** How long the output is held in one way. */
+/** Duration of each kind of output fault. */
 const TURN_MS = 15_000;
-/** The lamps of a cycle, and when each begins. In milliseconds. */
+/** The lamp states of one cycle, with their start offsets in milliseconds. */
 const CYCLE = [
   ['green', 0],
   ['amber', 600],
   ['red', 900],
 ] as const;
 const CYCLE_MS = 1_200;
-/** How many cycles a command has, and how often there is one. */
+/** Number of cycles in one command. A command is sent every `COMMAND_MS`. */
 const CYCLES = 20;
 const COMMAND_MS = 5_000;
-/** So many wrong lines come with each command. The driver has to complain of each. */
+/** Number of invalid lines sent with each command. The driver must log an error for each line. */
 const WRONG_LINES = 100;
 /**
- * Two free drivers on a busy machine differ by less than this, in the seldom cases more than in the
- * usual ones. A driver that waits for its output is late by seconds.
+ * Allowed difference in lateness between two unobstructed drivers on a busy host, which is larger
+ * for higher percentiles. A driver that blocks on its output is late by seconds.
  */
 const SLACK_MS = [
   ['median', 5],
@@ -49,7 +49,7 @@ const SLACK_MS = [
 ] as const;
 const DISK_BYTES = 4 * 1024 * 1024;
 
-/** A file system in memory, if this user may mount one. */
+/** Mounts a small tmpfs, if the user has permission. */
 const smallDisk = () => {
   const path = join(temporaryFolder(), 'disk');
   mkdirSync(path);
@@ -60,7 +60,7 @@ const smallDisk = () => {
     });
     onTestFinished(() => void execFileSync('umount', ['-l', path]));
   } catch {
-    process.stdout.write('without a full disk: this user may not mount a file system\n');
+    process.stdout.write('skipping the full-disk fault: no permission to mount a file system\n');
     return { path, fill: undefined, free: () => {} };
   }
   const fill = () =>
@@ -73,7 +73,7 @@ interface Seen {
   readonly nowMs: number;
 }
 
-/** A node's connection to a driver. */
+/** Connects to a lamp driver as a node. */
 const enter = async (path: string) => {
   const seen: Seen[] = [];
   const socket = connect({ path });
@@ -97,7 +97,7 @@ const enter = async (path: string) => {
   return { seen, command };
 };
 
-/** Cycles from `fromMs` on, each lamp with its end. */
+/** Returns a timeline of cycles that starts at `fromMs`. */
 const cyclesFrom = (fromMs: number): Timeline => {
   const steps: Timeline = [{ lamp: 'red', untilMs: fromMs }];
   for (let startMs = fromMs; steps.length < 3 * CYCLES; startMs += CYCLE_MS) {
@@ -108,7 +108,7 @@ const cyclesFrom = (fromMs: number): Timeline => {
   return steps;
 };
 
-/** How late each change was that was commanded for the time between two instants. */
+/** Returns the lateness of each lamp change that was scheduled between `fromMs` and `untilMs`. */
 const latenessOf = (seen: readonly Seen[], fromMs: number, untilMs: number): number[] => {
   const late: number[] = [];
   for (let startMs = fromMs; startMs < untilMs; startMs += CYCLE_MS) {
@@ -121,7 +121,7 @@ const latenessOf = (seen: readonly Seen[], fromMs: number, untilMs: number): num
   return late;
 };
 
-/** Standard output is a pipe, and complaints go to a file. */
+/** Starts a lamp driver whose stdout is a named pipe and whose stderr is a file. */
 const start = async (folder: string) => {
   const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
   const log = join(folder, 'log');
@@ -132,7 +132,7 @@ const start = async (folder: string) => {
 };
 
 test(
-  'lamps are no later when the output of their driver is paused, closed or full',
+  'lamp changes are not delayed when the driver’s output is paused, closed or full',
   async () => {
     const disk = smallDisk();
     const held = await start(disk.path);
@@ -166,7 +166,7 @@ test(
     const [late, usual] = [held, free].map(({ node }) =>
       spreadOf(latenessOf(node.seen, firstMs, endMs - COMMAND_MS)),
     );
-    process.stdout.write(`late, in ms: ${JSON.stringify({ held: late, free: usual })}\n`);
+    process.stdout.write(`lateness in ms: ${JSON.stringify({ held: late, free: usual })}\n`);
     for (const [figure, slackMs] of SLACK_MS) {
       expect(late?.[figure], figure).toBeLessThan(2 * (usual?.[figure] ?? 0) + slackMs);
     }

@@ -1,6 +1,6 @@
 /**
- * Incarnations of real nodes. A node that lost its store while its clock was set back serves again,
- * and a copy of a running node ends without commanding the lamps.
+ * Tests incarnations with real nodes. A node that lost its store and had its clock set back resumes
+ * service, and a duplicate of a running node exits without sending lamp commands.
  */
 import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -25,18 +25,18 @@ const greenAt = (lamps: Process, from: number) =>
   );
 
 /**
- * Commands that the lamp driver rejected because it had received one of a later incarnation of the
- * node.
+ * Returns the commands that the lamp driver rejected because it had already accepted a command from
+ * a newer incarnation of the node.
  */
 const fencedOff = (lamps: Process) =>
-  lamps.lines.filter((line) => line.kind === 'refused' && /not later than/.test(line.reason));
+  lamps.lines.filter((line) => line.kind === 'refused' && /is not newer than/.test(line.reason));
 
-/** A crossroads with its lamp driver, which runs on when its nodes end. */
+/** Starts a lamp driver for one intersection. The driver keeps running when its nodes exit. */
 const opened = async (place: number) => {
   const file = bench.file('crossroads.json', crossroads(1, discoveryPort(place)));
   const socket = bench.path('lamps.sock');
   const lamps = bench.start('lamps', file, 'x1', '--socket', socket, '--json');
-  await lamps.until('its first lamps', () => lamps.lines.length > 0);
+  await lamps.until('the initial lamp state', () => lamps.lines.length > 0);
   const node = (data: string, flags: readonly string[] = []) =>
     bench.launch(['node', file, 'n1', '--json', '--lamps', socket, '--data', bench.path(data)], {
       flags,
@@ -44,7 +44,7 @@ const opened = async (place: number) => {
   return { lamps, node };
 };
 
-test('a node that lost its store and whose clock was set back restarts above its old incarnation, and serves again', async () => {
+test('a node that lost its store and had its clock set back restarts with a higher incarnation and resumes service', async () => {
   const { lamps, node } = await opened(9);
   const former = node('data');
   await greenAt(lamps, 0);
@@ -61,15 +61,15 @@ test('a node that lost its store and whose clock was set back restarts above its
   expect(fencedOff(lamps)).toEqual([]);
 });
 
-test('a copy of a running node ends, and sends nothing to the lamps', async () => {
+test('a duplicate of a running node exits without sending lamp commands', async () => {
   const { lamps, node } = await opened(10);
   const living = node('data');
   await greenAt(lamps, 0);
   const copy = node('copy');
   expect(await copy.ended()).toBe(3);
-  expect(copy.stderr).toMatch(/another node with the id n1 answers/);
-  // The copy has a later incarnation. One command of it would have shut the running node out from
-  // its lamps.
+  expect(copy.stderr).toMatch(/another node with the id n1 is running/);
+  // The duplicate has a newer incarnation, so a single command from it would have fenced the
+  // running node off from its lamps.
   await greenAt(lamps, lamps.lines.length);
   expect(fencedOff(lamps)).toEqual([]);
   expect(living.code).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
- * A node in Python, which shares no code with Greenwave, takes part in a Greenwave district. `npm
- * run test:interop` lets it stay for a minute.
+ * A Python node that shares no code with Greenwave joins a Greenwave district. `npm run
+ * test:interop` keeps it in the cluster for a minute.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -32,7 +32,7 @@ afterEach(() => {
   bench.clear();
 });
 
-test('a node in Python is seen, votes, acknowledges log entries, and leaves', async () => {
+test('a Python node joins, votes, acknowledges log entries, and leaves', async () => {
   const plain = crossroads(2, discoveryPort(9), 'interop');
   const discovery = { ...discoveryDefault, ...plain.discovery };
   const { nodes, file, leader } = await startDistrict(bench, {
@@ -58,7 +58,7 @@ test('a node in Python is seen, votes, acknowledges log entries, and leaves', as
     other.lines.filter((line) => line.kind === 'fact' && line.event.type === 'membership.left'),
   ).toEqual([]);
 
-  // One of three voters is killed, so nothing is committed without both of the others.
+  // Kill one of the three voters, so that every commit requires both remaining voters.
   const mark = other.lines.length;
   killed.signal('SIGKILL');
   const elected = await other.fact('election.elected', () => true, mark);

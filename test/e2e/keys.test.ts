@@ -1,7 +1,7 @@
 /**
- * Keys with real processes. A stranger without the key, with another key or with recordings gets
- * nothing accepted, and one line reports it. Operators have a key of their own. Keys are rotated
- * while the nodes run.
+ * Tests authentication with real processes. Messages without a key, with the wrong key or from a
+ * replay are rejected and logged in a single line. Operator commands require a separate operator
+ * key. Keys can be rotated while the nodes are running.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
@@ -48,7 +48,10 @@ const refusalsIn = ({ lines }: Process, since: number) =>
   lines.slice(since).flatMap((line) => (line.kind === 'refused' ? [line.reason] : []));
 const marked = () => nodes().map((node) => ({ node, since: node.lines.length }));
 
-/** What a node reports of others: joined, left, elected, suspected. */
+/**
+ * Returns the cluster events that a node has logged, such as joins, departures, elections and
+ * suspicions.
+ */
 const changesIn = ({ lines }: Process, since: number) =>
   lines.slice(since).flatMap((line) => {
     if (line.kind !== 'fact') return [];
@@ -57,17 +60,17 @@ const changesIn = ({ lines }: Process, since: number) =>
       : [];
   });
 
-describe('a stranger', () => {
+describe('an unauthorised peer', () => {
   test.each([
-    ['without a key', [], /it has no seal/, /it uses keys: add --key-file FILE\./],
+    ['without a key', [], /the message has no MAC/, /it requires a key: add --key-file FILE\./],
     [
-      'with another key',
+      'with the wrong key',
       ['--key-file', otherKey],
       /a key that this node does not have/,
-      /with other keys: name its own file/,
+      /it uses different keys: pass its key file/,
     ],
   ])(
-    '%s is ignored, cannot join, and is reported in one line',
+    '%s is ignored, cannot join, and is logged in a single line',
     async (_, options, reason, remedy) => {
       const marks = marked();
       const file = bench.file('stranger.json', {
@@ -76,11 +79,14 @@ describe('a stranger', () => {
       });
       const stranger = bench.start('node', file, 'n4', '--json', ...options);
       for (const { node, since } of marks) {
-        await node.until('a refusal', () =>
+        await node.until('a rejection', () =>
           refusalsIn(node, since).some((one) => reason.test(one)),
         );
       }
-      await stranger.until('what it refuses', () => refusalsIn(stranger, 0).length > 0);
+      await stranger.until(
+        'a rejection by the unauthorised node',
+        () => refusalsIn(stranger, 0).length > 0,
+      );
       stranger.signal('SIGTERM');
       await stranger.ended();
       for (const { node, since } of marks) expect(changesIn(node, since)).toEqual([]);
@@ -91,7 +97,7 @@ describe('a stranger', () => {
     60_000,
   );
 
-  test('that replays the messages of a dead node gets nothing accepted, and is reported in one line', async () => {
+  test('that replays the messages of a dead node has all of them rejected, and is logged in a single line', async () => {
     const recorded: Buffer[] = [];
     const hear = (bytes: Buffer) => {
       if (bytes.includes('"sender_id":"n3"')) recorded.push(bytes);
@@ -99,12 +105,12 @@ describe('a stranger', () => {
     socket.on('message', hear);
     const [one] = nodes() as [Process];
     const last = run.nodes.get('n3') as Process;
-    await one.until('enough of it', () => recorded.length > 20);
+    await one.until('enough recorded messages', () => recorded.length > 20);
     socket.off('message', hear);
     last.signal('SIGKILL');
     const others = nodes().filter((node) => node !== last);
     for (const node of others) await node.fact('membership.left', ({ peer }) => peer === 'n3');
-    // A node that started later cannot remember the messages.
+    // Restart n2, so that one node has no record of the original messages.
     const again = run.nodes.get('n2') as Process;
     again.signal('SIGTERM');
     await again.ended();
@@ -117,13 +123,15 @@ describe('a stranger', () => {
     const marks = [one, restarted].map((node) => ({ node, since: node.lines.length }));
     const isTold = () =>
       marks.every(({ node, since }) =>
-        refusalsIn(node, since).some((one) => /said before|asked in vain/.test(one)),
+        refusalsIn(node, since).some((one) =>
+          /more duplicate messages|has not responded to freshness challenges/.test(one),
+        ),
       );
     for (let round = 0; round < 30 && !(round >= 5 && isTold()); round += 1) {
       for (const bytes of recorded) socket.send(bytes, port, discoveryDefault.address);
       const beats = one.lines.length;
       await one.until(
-        'some beats',
+        'several heartbeats',
         () => one.lines.slice(beats).filter((line) => line.kind === 'said').length > 3,
       );
     }
@@ -145,24 +153,24 @@ describe('an operator', () => {
   const call = (...options: readonly string[]) =>
     greenwave('preempt', 'x1', 'NS', run.file, '--for', '5', ...options);
 
-  test("has a call agreed on with the operators' key, but not with that of the nodes", async () => {
+  test('can commit a preemption with the operator key, but not with the node key', async () => {
     const byNode = await call('--key-file', keys.node);
     expect(byNode.code).toBe(2);
-    expect(byNode.stderr).toContain('takes the operator’s key');
+    expect(byNode.stderr).toContain('requires the operator key');
     const byOperator = await call('--key-file', keys.operator);
     expect(byOperator).toMatchObject({ code: 0, stderr: '' });
   }, 90_000);
 
-  test('without a key is told why no district was found', async () => {
+  test('without a key gets an explanation of why no district was found', async () => {
     const { code, stderr } = await call();
     expect(code).toBe(2);
     expect(stderr).toMatch(
-      /no district keyed .*\.\nA district is here, but it uses keys: add --key-file FILE\./,
+      /no leader of the district keyed .*\.\nA district was found, but it requires a key: add --key-file FILE\./,
     );
   }, 60_000);
 });
 
-test('on an interface other than loopback a key or --insecure is required', async () => {
+test('a non-loopback interface requires a key or --insecure', async () => {
   const options = ['--interface', '192.0.2.1'];
   for (const args of [
     ['node', run.file, 'n1'],
@@ -181,7 +189,7 @@ test('on an interface other than loopback a key or --insecure is required', asyn
 /** Copies of the key files from before the rotation. */
 const before = [bench.path('before.key'), bench.path('before.operator.key')] as const;
 
-test('keys are rotated while the nodes run, and no node is lost', async () => {
+test('keys are rotated while the nodes are running, and no node leaves the cluster', async () => {
   copyFileSync(keys.node, before[0]);
   copyFileSync(keys.operator, before[1]);
   const marks = marked();
@@ -198,13 +206,13 @@ test('keys are rotated while the nodes run, and no node is lost', async () => {
     expect(changesIn(node, since)).toEqual([]);
     const heard = node.lines.length;
     await node.until(
-      'beats by the new key',
+      'heartbeats authenticated with the new key',
       () => node.lines.slice(heard).filter((line) => line.kind === 'heard').length > 5,
     );
   }
 }, 60_000);
 
-/** Ways in which a secret may be encoded. */
+/** Returns a secret in each encoding in which it could leak. */
 const spellings = (secret: string): Buffer[] => {
   const bytes = Buffer.from(secret, 'base64url');
   const base64 = bytes.toString('base64').replace(/=+$/, '');
@@ -218,11 +226,11 @@ const filesIn = (folder: string): string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
-test('a key is in its file only: in no journal, error, store, process list, environment or page', async () => {
+test('a key appears only in its key file, and not in any journal, error, store, process list, environment or web UI response', async () => {
   const watch = bench.start('watch', run.file, '--key-file', keys.node, '--page-port', '0');
   const page = /http:\/\/127\.0\.0\.1:\d+/;
   const said = () => page.exec(watch.stdout + watch.stderr) ?? undefined;
-  const [origin] = await watch.until('the page', said);
+  const [origin] = await watch.until('the web UI URL', said);
   const streamed: string[] = [];
   const stream = new WebSocket(`${origin.replace('http', 'ws')}/stream`);
   stream.on('message', (data) => streamed.push(String(data)));
@@ -231,12 +239,12 @@ test('a key is in its file only: in no journal, error, store, process list, envi
   const status = await greenwave('status', run.file, '--json', '--key-file', keys.operator);
   expect(status.code).toBe(0);
   const places = new Map<string, Buffer>([
-    ['the page', Buffer.from(await (await fetch(origin)).arrayBuffer())],
-    ['its stream', Buffer.from(streamed.join('\n'))],
+    ['the web UI', Buffer.from(await (await fetch(origin)).arrayBuffer())],
+    ['the web UI stream', Buffer.from(streamed.join('\n'))],
   ]);
   for (const process of bench.processes) {
     const { pid, stdout, stderr } = process;
-    places.set(`what ${pid} printed`, Buffer.from(stdout + stderr));
+    places.set(`output of ${pid}`, Buffer.from(stdout + stderr));
     if (process.code !== undefined) continue;
     for (const file of ['cmdline', 'environ']) {
       places.set(`${file} of ${pid}`, readFileSync(`/proc/${pid}/${file}`));
@@ -254,7 +262,7 @@ test('a key is in its file only: in no journal, error, store, process list, envi
     secrets.flatMap(spellings).some((spelling) => content.includes(spelling)),
   );
   expect(found.map(([place]) => place)).toEqual([]);
-  // The check finds a secret where there is one.
+  // Confirm that the search detects a planted secret.
   const [secret = ''] = secrets;
   const planted = Buffer.concat([Buffer.from('x'), Buffer.from(secret, 'base64url')]);
   expect(spellings(secret).some((spelling) => planted.includes(spelling))).toBe(true);

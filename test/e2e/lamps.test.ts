@@ -1,6 +1,6 @@
 /**
- * `greenwave lamps` with bulbs that are files, and `greenwave clear`: what an operator sees when a
- * bulb does not follow its switch, with and without a running driver.
+ * Tests `greenwave lamps` with file-backed bulbs, and `greenwave clear`. Checks the output that an
+ * operator sees when a bulb does not match its switch, with and without a running driver.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,8 @@ afterEach(() => bench.clear());
 
 const bulb = (name: string) => join(bench.path('bulbs'), 'crossing', name, 'value');
 /**
- * Overwrites the file in place, as a pin changes. A truncated file could be read while it is empty.
+ * Overwrites the value without truncating the file, like a GPIO pin. A truncated file could be read
+ * while it is empty.
  */
 const set = (name: string, isOn: boolean) =>
   writeFileSync(bulb(name), isOn ? '1\n' : '0\n', { flag: 'r+' });
@@ -46,9 +47,9 @@ const told = (driver: Process, text: string) =>
     driver.lines.some((line) => line.kind === 'error' && line.message.includes(text)),
   );
 
-const REASON = 'north green shines though it is off';
+const REASON = 'north green is lit but switched off';
 
-test('a latch stays as long as the fault, and an operator clears it after the repair', async () => {
+test('a latch cannot be cleared while the fault is present, but can be cleared after the repair', async () => {
   const { drive, clear } = start();
   const driver = drive();
   await shows(driver, 'flashingAmber');
@@ -65,17 +66,17 @@ test('a latch stays as long as the fault, and an operator clears it after the re
     isRunning: true,
     reason: REASON,
     isCleared: false,
-    refused: `still wrong: ${REASON}`,
+    refused: `the fault is still present: ${REASON}`,
   });
   set('north/green', false);
-  // A fault counts as present for one full period of a flashing lamp.
+  // Retry, because a fault is considered present for one full flash period after it was last seen.
   const cleared = await vi.waitFor(async () => {
     const asked = clear();
     expect(await asked.ended()).toBe(0);
     return asked.stdout;
   }, 20_000);
   expect(cleared).toBe(
-    `crossing was latched to flashing: ${REASON}\nCleared: it shows steady red now, then follows its nodes again.\n`,
+    `crossing was latched to flashing: ${REASON}\nCleared: the intersection shows steady red, then resumes normal control.\n`,
   );
   await told(driver, `an operator cleared the latch: ${REASON}`);
   await shows(driver, 'flashingAmber');
@@ -84,7 +85,7 @@ test('a latch stays as long as the fault, and an operator clears it after the re
   expect(readFileSync(bulb('north/red'), 'utf8')).toBe('1\n');
 });
 
-test('a latch remains after its driver has ended, and can be cleared without one; a missing latch is reported', async () => {
+test('a latch persists after the driver exits and can be cleared without a driver, and a missing latch is reported', async () => {
   const { drive, clear } = start();
   const first = drive();
   await shows(first, 'flashingAmber');
@@ -94,7 +95,10 @@ test('a latch remains after its driver has ended, and can be cleared without one
   await first.ended();
   set('north/green', false);
   const second = drive();
-  await told(second, `still latched to flashing: ${REASON}; once it is mended: greenwave clear`);
+  await told(
+    second,
+    `still latched to flashing: ${REASON}; after the repair, run: greenwave clear`,
+  );
   await shows(second, 'flashingRed');
   second.signal('SIGKILL');
   await second.ended();
@@ -109,24 +113,26 @@ test('a latch remains after its driver has ended, and can be cleared without one
   const again = clear();
   expect(await again.ended()).toBe(2);
   expect(again.stderr).toMatch(
-    /^greenwave: no lamp driver of crossing answers at .*, and there is no latch .*crossing\.latch; say --socket or --latch as the driver was told\n$/,
+    /^greenwave: no lamp driver for crossing is listening at .*, and the latch file .*crossing\.latch does not exist; use the same --socket or --latch as the driver\n$/,
   );
 });
 
-test('an unknown intersection or kind of lamps is rejected with the possible ones', async () => {
+test('an unknown intersection or driver type is rejected with a list of valid values', async () => {
   const { file } = start();
   const nowhere = bench.start('clear', 'nowhere', file);
   expect(await nowhere.ended()).toBe(2);
-  expect(nowhere.stderr).toBe(`greenwave: ${file} has no intersection nowhere; it has crossing\n`);
+  expect(nowhere.stderr).toBe(
+    `greenwave: ${file} has no intersection nowhere; available intersections: crossing\n`,
+  );
   const kind = bench.start('lamps', file, '--driver', 'sumo');
   expect(await kind.ended()).toBe(2);
   expect(kind.stderr).toContain('It must be terminal, memory or files:DIR.');
   const help = bench.start('clear', '--help');
   expect(await help.ended()).toBe(0);
-  expect(help.stdout).toContain('0  cleared, or nothing was latched');
+  expect(help.stdout).toContain('0  the latch was cleared, or the intersection was not latched');
 });
 
-test('a driver does not start if its intersection lacks a bulb, and lists the missing files', async () => {
+test('a driver refuses to start if bulb files are missing, and lists them', async () => {
   const { drive } = start();
   const first = drive();
   await shows(first, 'flashingAmber');
@@ -135,14 +141,14 @@ test('a driver does not start if its intersection lacks a bulb, and lists the mi
   rmSync(bulb('east/red'));
   const second = drive();
   expect(await second.ended()).toBe(2);
-  expect(second.stderr).toContain(`have no file; link each to its pin:\n  ${bulb('east/red')}`);
+  expect(second.stderr).toContain(`are missing; link each bulb to its pin:\n  ${bulb('east/red')}`);
 });
 
-test('a node with --lamps own waits for the driver of its intersection, and starts none', async () => {
+test('a node with --lamps own waits for its intersection’s driver instead of starting one', async () => {
   const { file, drive } = start();
   const node = bench.start('node', file, 'n1', '--lamps', 'own', '--json');
   await node.fact('lamps.lost');
-  // A driver started by the node would already listen at this socket.
+  // This driver would fail to start if the node had started its own driver on the same socket.
   const driver = drive();
   await node.fact('lamps.ready');
   expect(driver.code).toBeUndefined();

@@ -1,4 +1,4 @@
-/** Makes a running district produce many messages. */
+/** Generates heavy message traffic in a running district by committing many plans. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
@@ -7,7 +7,7 @@ import { type Observer, withObserver } from '../../runtime/operator/observer.ts'
 
 const PLAN_MS_MAX = 20_000;
 
-/** The plan of the district. The leader proposes one soon after its election. */
+/** Waits for the district's plan, which the leader proposes shortly after its election. */
 const agreedPlan = async (observer: Observer): Promise<Plan> => {
   const limit = performance.now() + PLAN_MS_MAX;
   while (performance.now() < limit) {
@@ -15,10 +15,13 @@ const agreedPlan = async (observer: Observer): Promise<Plan> => {
     if (plan) return plan;
     await wait(50);
   }
-  throw new Error('the district has agreed on no plan');
+  throw new Error('the district has not committed a plan');
 };
 
-/** Commits `count` copies of the current plan, which makes more messages than any buffer holds. */
+/**
+ * Commits `count` copies of the current plan, which generates enough messages to overflow any
+ * buffer.
+ */
 export const commitManyPlans = (file: DistrictFile, count: number) => {
   const checked = checkDistrict(file);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));

@@ -1,7 +1,7 @@
 /**
- * Clusters of one district with real processes. A node that founded its own cluster joins the
- * larger one, in the same process and with its lamps. A district that lost its voters goes on from
- * one store.
+ * Tests cluster merging and recovery with real processes. A node that bootstrapped its own cluster
+ * joins the larger cluster without restarting its process or losing its lamps. A district that lost
+ * its voters is recovered from a single store.
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
@@ -18,7 +18,7 @@ const enrolled = (node: Process, from = 0) => node.fact('enrolment.enrolled', ()
 const group = async (node: Process, is: RegExp, from = 0) =>
   (await node.fact('genesis.formed', (event) => is.test(event.group), from)).group;
 
-test('a node that founded a cluster alone joins that of the others, and nobody reports it lost', async () => {
+test('a node that bootstrapped its own cluster merges into the larger cluster without being reported as lost', async () => {
   const together = bench.file('together.json', {
     ...crossroads(3, discoveryPort(12)),
     expect: 2,

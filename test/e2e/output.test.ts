@@ -1,6 +1,6 @@
 /**
- * A process whose output nobody reads goes on, needs no more memory, and later reports what is
- * missing.
+ * A process whose output is not being read keeps running with bounded memory, and later reports how
+ * many lines it dropped.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,8 @@ import { afterEach, expect, test } from 'vitest';
 const host = new URL('../../dist/runtime/io/live-output.js', import.meta.url).href;
 
 /**
- * Prints forty megabytes, as much as a hundred busy nodes in minutes, and regular beats to stderr.
+ * A program that prints 40 MB, as much as 100 busy nodes produce in minutes, and reports the
+ * longest interval between its timer ticks on stderr.
  */
 const program = `
   const { liveJsonPrinter } = await import(${JSON.stringify(host)});
@@ -40,16 +41,17 @@ const program = `
 let child: ChildProcess | undefined;
 afterEach(() => child?.kill('SIGKILL'));
 
-test('unread output delays no beat and has a limit, and a reader that returns learns how much is missing', async () => {
+test('unread output is bounded and delays no timer, and the number of dropped lines is reported when reading resumes', async () => {
   const flags = ['--input-type=module', '-e', program];
   child = spawn(process.execPath, flags, { stdio: ['ignore', 'pipe', 'pipe'] });
   const { stdout, stderr } = child;
-  if (!stdout || !stderr) throw new Error('no pipes');
+  if (!stdout || !stderr) throw new Error('the child process has no pipes');
   const [told] = await once(createInterface({ input: stderr }), 'line');
   const { lines, worstMs, mb } = JSON.parse(String(told));
   expect(lines).toBe(40_000);
   expect(mb).toBeLessThan(5);
-  // A blocked process would have stopped for ever. A busy machine is only late.
+  // The limit is generous: a blocked process would stall forever, whereas a busy host only causes
+  // delays.
   expect(worstMs).toBeLessThan(2_000);
   const heard: { t: number; message: string }[] = [];
   const reader = createInterface({ input: stdout });
@@ -64,10 +66,10 @@ test('unread output delays no beat and has a limit, and a reader that returns le
       { timeout: 20_000 },
     )
     .toBe('last');
-  const missing = heard.find(({ message }) => message.includes('are missing'));
-  // The first of the requested lines may be missing too.
+  const missing = heard.find(({ message }) => message.includes('were dropped'));
+  // The first lines triggered by SIGUSR2 may also have been dropped.
   const printed = heard.at(-1)?.t ?? 0;
   expect(missing?.message).toBe(
-    `${printed - (heard.length - 1)} lines of this journal are missing: they were not read in time`,
+    `${printed - (heard.length - 1)} lines of this journal were dropped: the reader was too slow`,
   );
 }, 60_000);

@@ -1,6 +1,6 @@
 /**
- * The package as users get it: packed, installed in a project without a network, compiled against
- * its types, and run with custom lamps.
+ * Tests the package as users receive it: packed, installed offline into a project, compiled against
+ * its types, and run with a custom lamp driver.
  */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,8 +16,8 @@ import { discoveryPort } from './processes.ts';
 
 const ROOT = new URL('../..', import.meta.url).pathname;
 /**
- * Limit on the size of the tarball. It is meant to catch files that are packed by accident. Raise it
- * if it gets in the way.
+ * Maximum size of the tarball, intended to catch files that are packed by accident. Raise it when
+ * the package legitimately grows.
  */
 const PACKED_BYTES_MAX = 7_500_000;
 
@@ -37,7 +37,7 @@ const run = (command: string, args: readonly string[], cwd = project): string =>
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'greenwave-package-'));
   const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', project];
-  // npm 11 lists packed files by name, earlier versions in an array.
+  // npm 11 returns an object keyed by package name, whereas earlier versions return an array.
   [packed] = Object.values(JSON.parse(run('npm', pack, ROOT)) as Record<string, Packed>) as [
     Packed,
   ];
@@ -53,7 +53,7 @@ beforeAll(() => {
 }, 60_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-test('the package contains what runs: no tests, no benchmarks, and no source maps without their sources', () => {
+test('the package contains the runtime files, but no tests, benchmarks or source maps', () => {
   const paths = packed.files.map(({ path }) => path);
   const unwanted =
     /^(test|tools|node_modules)\/|^\.|^dist\/(cli|code-cache|test|tools|visualizer)\/|\.map$/;
@@ -90,7 +90,7 @@ test('the package contains what runs: no tests, no benchmarks, and no source map
   expect(packed.size).toBeLessThan(PACKED_BYTES_MAX);
 });
 
-test('every file that `exports` names is in the package', () => {
+test('every file listed in `exports` is in the package', () => {
   const paths = packed.files.map(({ path }) => `./${path}`);
   const targets = Object.values<string | Record<string, string>>(manifest.exports)
     .flatMap((target) => (typeof target === 'string' ? [target] : Object.values(target)))
@@ -112,14 +112,14 @@ test('a program type-checks with plain tsc, without a `types` option', () => {
   expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
 });
 
-test('the example compiles against the types of the package, and its simulated city is safe', () => {
+test('the example project compiles against the package’s types, and its simulation has no safety violations', () => {
   run('npm', ['run', 'build']);
   expect(run('node', ['dist/city.js'])).toMatch(
     /^ten minutes, \d{2,} changes of lamps, 0 unsafe\n$/,
   );
 });
 
-test('the commands and the exported files are there', () => {
+test('the CLI runs, and only exported files can be resolved', () => {
   expect(run('node_modules/.bin/greenwave', ['--help'])).toContain('Usage: greenwave');
   const look = `
     const files = ['districts/arterial.json', 'schema/district.json', 'package.json'];
@@ -131,7 +131,10 @@ test('the commands and the exported files are there', () => {
   expect(said[3]).toBe('ERR_PACKAGE_PATH_NOT_EXPORTED');
 });
 
-/** Runs a program of the example or of a page, in a folder whose district meets no other. */
+/**
+ * Runs a program from the example project or the documentation, in a directory with an isolated
+ * district.
+ */
 const start = (program: string, home: string) => {
   const child: ChildProcess = spawn(process.execPath, [join(project, 'dist', `${program}.js`)], {
     cwd: home,
@@ -161,7 +164,7 @@ const example: DistrictFile = JSON.parse(
   readFileSync(join(ROOT, 'examples/project/district.json'), 'utf8'),
 );
 
-/** A folder with the district of the example, at its own port. */
+/** Creates a directory that contains the example district with a unique discovery port. */
 const home = (name: string, place: number): string => {
   const folder = join(project, name);
   mkdirSync(folder);
@@ -170,13 +173,13 @@ const home = (name: string, place: number): string => {
   return folder;
 };
 
-/** The lines that the example's driver printed. */
+/** Parses the lamp states that the example driver printed. */
 const lampsIn = (said: string): Record<string, Lamp>[] =>
   [...said.matchAll(/^x1: (.* (?:red|green|amber|flashing).*)$/gm)].map(([, heads = '']) =>
     Object.fromEntries(heads.split(', ').map((head) => head.split(' ') as [string, Lamp])),
   );
 
-test('the node of the example project runs its stages on the custom lamp driver', async () => {
+test('the example project’s node runs its stages on the custom lamp driver', async () => {
   const folder = home('embedded', 15);
   const lamps = start('lamps', folder);
   await lamps.says('x1: every bulb follows');
@@ -206,7 +209,10 @@ test("the README's example prints one leader and two followers", async () => {
   ).toEqual(['follower', 'follower', 'leader']);
 });
 
-/** The programs of the example project that must run beside an example of docs/library.md. */
+/**
+ * Programs from the example project that must be running for an example in docs/library.md, keyed
+ * by the example's title.
+ */
 const PREREQUISITES: Readonly<Record<string, readonly string[]>> = {
   'Run a node': ['lamps'],
   'Query all nodes': ['lamps', 'node'],

@@ -1,6 +1,6 @@
 /**
- * Runs real `greenwave` processes for tests: starts them, reads their journals, waits for output
- * within a limit, and ends each process that it started by its id.
+ * Runs real `greenwave` processes for tests. Starts them, parses their journals, waits for output
+ * with a timeout, and stops each process by its pid.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
@@ -13,32 +13,38 @@ import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
 const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
-/** Generous, because test machines are busy. Every wait ends as soon as its event arrives. */
+/**
+ * The default timeout is generous because test hosts are often busy. Each wait ends as soon as its
+ * event arrives.
+ */
 const WAIT_MS = 30_000;
 
-/** A discovery port that no other test of this run uses, so that districts do not meet. */
+/**
+ * Returns a discovery port that is unique within this test run, which isolates districts from each
+ * other.
+ */
 export const discoveryPort = (place: number): number =>
   30_000 + ((process.pid * 16 + place) % 20_000);
 
-/** Running processes whose command line contains these arguments. */
+/** Returns the pids of the running processes whose command line contains `text`. */
 export const processesWith = (words: string): string[] =>
   readdirSync('/proc').filter((pid) => {
     try {
       return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(words);
     } catch {
-      return false; // The process has just ended.
+      return false; // The process has just exited.
     }
   });
 
-/** Options for starting a process, where the defaults do not fit. */
+/** Options for starting a process. */
 export interface Launch {
-  /** A command that then executes the process, such as one that enters a network namespace. */
+  /** A wrapper command that executes the process, for example in a network namespace. */
   readonly via?: readonly string[];
-  /** Flags of Node. */
+  /** Node.js command-line flags. */
   readonly flags?: readonly string[];
-  /** Added to the environment of this process. */
+  /** Environment variables to add to those of the test process. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Receives each line of the journal, parsed and as text. */
+  /** Called with each journal line, both parsed and as raw text. */
   readonly heard?: (line: JournalLine, text: string) => void;
 }
 
@@ -72,11 +78,11 @@ export class Process {
     if (stdout) createInterface({ input: stdout }).on('line', (text) => this.#read(text));
     stderr?.on('data', (data) => {
       this.stderr += String(data);
-      this.#news.emit('news');
+      this.#news.emit('update');
     });
     this.#child.on('exit', (code) => {
       this.code = code;
-      this.#news.emit('news');
+      this.#news.emit('update');
     });
   }
 
@@ -89,26 +95,31 @@ export class Process {
     } catch {
       this.rubbish.push(text);
     }
-    this.#news.emit('news');
+    this.#news.emit('update');
   }
 
-  /** Resolves with the first result of `look` that is not undefined. */
+  /** Resolves with the first result of `check` that is neither undefined nor false. */
   async until<T>(sought: string, look: () => T | undefined | false, limitMs = WAIT_MS): Promise<T> {
     const deadline = AbortSignal.timeout(limitMs);
     for (;;) {
       const found = look();
       if (found !== undefined && found !== false) return found;
       try {
-        await once(this.#news, 'news', { signal: deadline });
+        await once(this.#news, 'update', { signal: deadline });
       } catch {
         const last = this.lines.slice(-5).map((line) => JSON.stringify(line).slice(0, 300));
         const said = `${last.join('\n')}\n${this.stderr.slice(-2000)}`;
-        throw new Error(`waited ${limitMs} ms in vain for: ${sought}\nlast heard:\n${said}`);
+        throw new Error(
+          `timed out after ${limitMs} ms waiting for ${sought}\nlast output:\n${said}`,
+        );
       }
     }
   }
 
-  /** The first fact of this type at or after line `from` that `is` accepts. */
+  /**
+   * Waits for the first local event (`fact`) of the given type, at or after line `from`, that
+   * satisfies the predicate.
+   */
   fact<K extends Fact['type']>(
     type: K,
     is: (event: Extract<Fact, { type: K }>, line: JournalLine) => boolean = () => true,
@@ -132,7 +143,7 @@ export class Process {
 
   ended(limitMs = WAIT_MS): Promise<number | null> {
     return this.until(
-      'the end of the process',
+      'the process to exit',
       () => (this.code === undefined ? undefined : { code: this.code }),
       limitMs,
     ).then(({ code }) => code);
@@ -143,7 +154,7 @@ export class Process {
   }
 }
 
-/** The processes and files of one test. */
+/** Owns the processes and temporary files of one test. */
 export class Bench {
   readonly folder = mkdtempSync(join(tmpdir(), 'greenwave-test-'));
   readonly #processes: Process[] = [];
@@ -157,7 +168,7 @@ export class Bench {
   }
 
   launch(args: readonly string[], how: Launch = {}): Process {
-    // Event logs, latches and crash reports are kept there unless an option says otherwise.
+    // Event logs, latches and crash reports are stored under XDG_STATE_HOME by default.
     const env = { XDG_STATE_HOME: this.path('state'), ...how.env };
     const process = new Process(args, this.folder, { ...how, env });
     this.#processes.push(process);
@@ -175,8 +186,8 @@ export class Bench {
   }
 
   /**
-   * Ends the processes that still run, with a signal first, because a command ends its own child
-   * processes.
+   * Stops all running processes and removes the files. Sends SIGTERM before SIGKILL, so that each
+   * command can stop its own child processes.
    */
   async clear(): Promise<void> {
     const running = this.#processes.filter(({ code }) => code === undefined);
@@ -187,7 +198,7 @@ export class Bench {
         await process.ended(20_000).catch(() => process.signal('SIGKILL'));
       }),
     );
-    // An I/O process may still write what its process has left.
+    // Retry, because an I/O process may still be flushing the output of its parent.
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What nodes reject: other contracts, other descriptions of an intersection, strangers, malformed
- * messages, duplicate nodes, and invalid district files.
+ * Checks that nodes reject mismatched cluster configurations, mismatched intersection descriptions,
+ * other districts, malformed messages, duplicate nodes and invalid district files.
  */
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
@@ -18,11 +18,11 @@ beforeEach(() => {
 afterEach(() => bench.clear());
 
 const refusal = (process: Process, text: RegExp) =>
-  process.until(`a refusal that says ${text}`, () =>
+  process.until(`a rejection matching ${text}`, () =>
     process.lines.find((line) => line.kind === 'refused' && text.test(line.reason)),
   );
 
-test('a node with another contract is rejected, and both sides name the value that differs', async () => {
+test('a node with a different cluster configuration is rejected, and both sides report the differing value', async () => {
   const run = await startDistrict(bench, crossroads(2, discoveryPort(5)));
   const { beatMs } = lan();
   const other: DistrictFile = {
@@ -40,7 +40,7 @@ test('a node with another contract is rejected, and both sides name the value th
   expect(stranger.code).toBeUndefined();
 }, 60_000);
 
-test('a node with another description of its intersection is rejected, and both sides name the value', async () => {
+test('a node with a different description of its intersection is rejected, and both sides report the differing value', async () => {
   const run = await startDistrict(bench, crossroads(3, discoveryPort(6)));
   const stopped = run.nodes.get(run.leader === 'n3' ? 'n2' : 'n3') as Process;
   const id = run.leader === 'n3' ? 'n2' : 'n3';
@@ -54,14 +54,15 @@ test('a node with another description of its intersection is rejected, and both 
   await refusal(again, /groups\.0\.amberS: 1 here, 4 there/);
   const leader = run.nodes.get(run.leader) as Process;
   await refusal(leader, /groups\.0\.amberS: 1 here, 4 there/);
-  // The node may be rejected before it has announced itself to all. Then it was never in the view.
+  // The node may be rejected before it has announced itself to all peers, in which case it never
+  // enters the view.
   const from = marks.get(run.leader);
   const joined = leader.findFact('membership.joined', ({ peer }) => peer === id, from);
   if (joined) await leader.fact('membership.left', ({ how }) => how === 'refused', from);
   expect([...viewOf(leader)]).not.toContain(id);
 }, 60_000);
 
-test('two districts on one network do not disturb each other', async () => {
+test('two districts on the same network do not interfere with each other', async () => {
   const port = discoveryPort(7);
   const first = await startDistrict(bench, crossroads(2, port, 'first'));
   const second = await startDistrict(bench, crossroads(2, port, 'second'));
@@ -103,12 +104,12 @@ test('malformed messages on every port are rejected and logged, and no node stop
       /malformed header/,
       /unknown type "xstate.stop"/,
       /malformed membership.announce/,
-      /are more than 1400/,
+      /exceeds the limit of 1400/,
     ]) {
       await refusal(node, reason);
     }
-    // The node goes on: it sends heartbeats after it received them.
-    await node.until('a beat', () =>
+    // The node still sends heartbeats after it has received the malformed messages.
+    await node.until('a heartbeat', () =>
       node.lines.slice(mark).some((line) => line.kind === 'said' && line.type === 'detector.beat'),
     );
     expect(node.code).toBeUndefined();
@@ -118,24 +119,24 @@ test('malformed messages on every port are rejected and logged, and no node stop
   socket.close();
 }, 60_000);
 
-test('a second node with the id of a running one reports it and ends, and the first goes on', async () => {
+test('a second node with the id of a running node reports the conflict and exits, and the first node keeps running', async () => {
   const run = await startDistrict(bench, crossroads(2, discoveryPort(9)));
   const first = run.nodes.get('n2') as Process;
   const double = bench.start('node', run.file, 'n2', '--json');
   expect(await double.ended()).toBe(3);
-  expect(double.stderr).toContain('another node with the id n2 answers');
+  expect(double.stderr).toContain('another node with the id n2 is running');
   expect(first.code).toBeUndefined();
   const other = run.nodes.get('n1') as Process;
   await inView(other, 1);
   expect(other.findFact('membership.left')).toBeUndefined();
 }, 60_000);
 
-test('an invalid district file is reported with every problem and its place, and nothing starts', async () => {
+test('an invalid district file is reported with every problem and its location, and nothing starts', async () => {
   const bad = structuredClone(crossroads(2, 5007)) as unknown as {
     intersections: { id: string; groups: { amberS: number }[]; stages: unknown[]; zork?: number }[];
   };
   const [x1, x2] = bad.intersections;
-  if (!x1 || !x2) throw new Error('two intersections');
+  if (!x1 || !x2) throw new Error('expected two intersections');
   x1.zork = 1;
   x1.stages = [{ id: 'all', green: ['NS', 'EW'] }];
   x2.stages = [{ id: 'ns', green: ['SN'] }];

@@ -1,4 +1,6 @@
-/** Programs, stores and event logs of earlier releases work with the built package. */
+/**
+ * Checks that programs, stores and event logs from earlier releases work with the built package.
+ */
 import { execFile, execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +22,10 @@ const runNode = async (...args: string[]) =>
 const unpackStores = (release: string) =>
   execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', bench.path('.')]);
 
-/** Runs the stored district until `count` nodes have started a green, and returns its journal. */
+/**
+ * Runs a district from a release's stores until `count` nodes have started a green, and returns its
+ * journal.
+ */
 const resume = async (release: string, count: number) => {
   unpackStores(release);
   const file = releasedFile(release, 'arterial.json');
@@ -64,7 +69,7 @@ describe.skipIf(!hasReleases)('earlier releases', () => {
     expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], 'kept-by-98450e7'));
   }, 120_000);
 
-  test('a district resumes from the stores of 29cc434 with its plan and its flash order', async () => {
+  test('a district resumes from the stores of 29cc434 with its plan and its flash override', async () => {
     const { firstPlans, lines } = await resume('29cc434', 5);
     expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n4', 'n5', 'n6'], 'progression+1'));
     const lampsAtA3 = lines.flatMap((line) =>
@@ -74,7 +79,7 @@ describe.skipIf(!hasReleases)('earlier releases', () => {
     expect(lampsAtA3).not.toContain('green');
   }, 120_000);
 
-  test('an event log of 29cc434 is printed as that release printed it', async () => {
+  test('an event log from 29cc434 is printed exactly as that release printed it', async () => {
     unpackStores('29cc434');
     const output = await runNode(
       join(ROOT, 'dist/bin/greenwave.js'),

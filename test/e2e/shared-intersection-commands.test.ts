@@ -1,6 +1,6 @@
 /**
- * Operators' commands at an intersection that three nodes share, with real processes. Their output
- * matches the lamps, and it names a node that holds a conflicting green and cannot be reached.
+ * Tests operator commands at an intersection that three real node processes share. The output
+ * matches the lamps, and identifies any unreachable node that holds a conflicting green.
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import { Bench, discoveryPort, type Process } from './processes.ts';
 
 const bench = new Bench();
 const described = lampDistrict({ name: 'shared', port: discoveryPort(16), shared: 1, whole: 0 });
-/** The road that shares a stage with `a` is served on call. */
+/** Signal group `c`, which shares a stage with `a`, is served only on call. */
 const district = {
   ...described,
   intersections: described.intersections.map((intersection) => ({
@@ -33,7 +33,7 @@ const greensOf = (group: string, sinceT = 0) =>
   lamps.lines.filter(
     (line) => line.kind === 'lamps' && line.t >= sinceT && line.lamps[group] === 'green',
   ).length;
-/** A row of the output of `greenwave plan`. */
+/** One row of the output of `greenwave plan`. */
 interface Followed {
   readonly takenMs: number;
   readonly litMs: number;
@@ -57,7 +57,7 @@ beforeAll(async () => {
 }, 90_000);
 afterAll(() => bench.clear());
 
-test('greenwave preempt reports when each node knew of the call, gave way and was green', async () => {
+test('greenwave preempt reports when each node received the call, gave way and showed green', async () => {
   for (const group of ['b', 'a']) {
     const { code, said, stderr } = await greenwave('preempt', 's1', group, file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -78,7 +78,8 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
   const plan = { id: 'rush', cycleS: 11, intersections: [{ id: 's1', offsetS: 0, splits }] };
   const { code, said, stderr } = await greenwave('plan', bench.file('rush.json', plan), file);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  // The road on call may have no green while nobody calls, so the command does not wait for it.
+  // An on-call signal group may never turn green without a call, so the command does not wait for
+  // it.
   const followed: Followed[] = said().nodes;
   expect(followed).toMatchObject([
     { node: 's1a', onCall: false },
@@ -91,22 +92,22 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
   }
 }, 120_000);
 
-test('a road on call is red until somebody presses the button, and then green once', async () => {
+test('an on-call signal group stays red until the button is pressed, and then turns green once', async () => {
   const t = Date.now();
-  await lamps.until('two more greens of the others', () => greensOf('a', t) > 1, 60_000);
+  await lamps.until('two more greens of signal group a', () => greensOf('a', t) > 1, 60_000);
   expect(greensOf('c', t)).toBe(0);
   const { code, said } = await greenwave('call', 's1', 'c', file);
   expect(code).toBe(0);
   expect(said().walkMs).toBeGreaterThan(0);
 }, 120_000);
 
-test('greenwave priority reports when the vehicle has its green', async () => {
+test('greenwave priority reports when the vehicle gets its green', async () => {
   const { code, said } = await greenwave('priority', 's1', 'b', file);
   expect(code).toBe(0);
   expect(said().greenMs).toBeLessThan(45_000);
 }, 60_000);
 
-test("a cabinet's input gets green through the log, and gives it back", async () => {
+test('a cabinet input requests and releases a preemption through the replicated log', async () => {
   const { code, said } = await greenwave('preempt', 's1', 'b', file, '--local');
   expect(code).toBe(0);
   expect(said()).toMatchObject({ local: true, calls: [{ intersection: 's1', group: 'b' }] });
@@ -118,17 +119,17 @@ test("a cabinet's input gets green through the log, and gives it back", async ()
   await greenwave('preempt', 's1', 'b', file, '--local', '--clear');
   await node.fact('replica.committed', isOurs, mark);
   const t = Date.now();
-  await lamps.until('green for the others', () => greensOf('a', t) > 0, 60_000);
+  await lamps.until('a green of signal group a', () => greensOf('a', t) > 0, 60_000);
 }, 120_000);
 
-test('greenwave preempt waits for a node that holds a conflicting green and cannot be reached, and reports it', async () => {
+test('greenwave preempt waits for an unreachable node that holds a conflicting green, and reports that node', async () => {
   const held = await withObserver(
     readDistrict(file),
     { interface: '127.0.0.1' },
     async (observer) => {
       const [green, called] = observer.leader() === 's1a' ? ['b', 'a'] : ['a', 'b'];
       const mark = Date.now();
-      await lamps.until('a green that begins', () => greensOf(green, mark) > 0);
+      await lamps.until('the start of a green', () => greensOf(green, mark) > 0);
       nodes.get(`s1${green}`)?.signal('SIGSTOP');
       const legs = agreedLegs(observer.state(), [{ intersection: 's1', group: called }], 60);
       const [call] = await followCalls(observer, legs, () => {});
@@ -138,7 +139,7 @@ test('greenwave preempt waits for a node that holds a conflicting green and cann
       return call;
     },
   );
-  expect(held && callText(held)).toContain('did not answer');
+  expect(held && callText(held)).toContain('did not respond');
   const judge = createJudge(district.intersections);
   for (const line of lamps.lines) if (line.kind === 'lamps') judge.see(line);
   expect(judge.verdict().unsafe).toEqual([]);

@@ -2,8 +2,8 @@
 
 Usage: system-call-filter.py FAMILY,... CALL,... PROGRAM [ARGUMENT...]
 
-A call that is not allowed ends the program with SIGSYS, and so does a socket of another address
-family. Python has no module for such filters, so this uses the library that systemd itself uses.
+A disallowed system call or socket address family terminates the program with SIGSYS. Python has
+no seccomp module, so this script calls libseccomp, the library that systemd uses.
 """
 
 import ctypes
@@ -33,13 +33,13 @@ def main() -> None:
 
     def allow(name: str, *comparisons: Comparison) -> None:
         number = library.seccomp_syscall_resolve_name(name.encode())
-        # Other architectures have calls that this one lacks.
+        # Skip system calls that do not exist on this architecture.
         if number < 0:
             return
         array = (Comparison * len(comparisons))(*comparisons)
         action = ctypes.c_uint32(ALLOW)
         if library.seccomp_rule_add_array(context, action, number, len(comparisons), array):
-            sys.exit(f"the filter does not take {name}")
+            sys.exit(f"cannot add a filter rule for {name}")
 
     for name in calls.split(","):
         if name != "socket":

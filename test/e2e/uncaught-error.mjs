@@ -1,7 +1,7 @@
 /**
- * Makes a process fail with an uncaught error, as a bug would. `node --import` loads it. The query
- * gives the kind of error (`how` is `throw` or `reject`), the time (`afterMs` after `at` was
- * printed), and the process: one that was started with the argument `in`.
+ * Preload module for `node --import` that makes a process fail with an uncaught error, as a bug
+ * would. The URL query selects the kind of error (`how`: `throw` or `reject`), the time (`afterMs`
+ * after the text `at` is printed), and the process (one that has the argument `in`).
  */
 import { Socket } from 'node:net';
 
@@ -16,7 +16,8 @@ const fail = () => {
 };
 
 if (process.argv.includes(query.get('in') ?? '')) {
-  // Standard output is a socket, and so is the way to an I/O process.
+  // Patch `Socket.prototype.write`, because both stdout and the channel to the I/O process are
+  // sockets.
   const { write } = Socket.prototype;
   let isPrinted = false;
   Socket.prototype.write = function (chunk, ...rest) {

@@ -1,9 +1,9 @@
 /**
- * The systemd units of the package: a node and a lamp driver run under the filters that their units
- * set, and write only where these let them.
+ * Tests the package's systemd units. A node and a lamp driver must run under their units' system
+ * call filters, and write only to the paths that the units allow.
  *
- * systemd itself need not run. Its own list says which calls a group such as `@system-service`
- * holds, and libseccomp, which systemd uses, filters them.
+ * systemd does not need to be running. `systemd-analyze` lists the calls in a group such as
+ * `@system-service`, and the filter is applied with libseccomp, which systemd also uses.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ import { Bench, discoveryPort, type Process } from './processes.ts';
 const program = join(ROOT, 'dist/bin/greenwave.js');
 const filter = fileURLToPath(new URL('./system-call-filter.py', import.meta.url));
 
-/** The settings of a unit. Each stands there once. */
+/** Parses the settings of a unit file. Each key occurs only once. */
 const unit = (name: string): ReadonlyMap<string, string> => {
   const text = readFileSync(join(ROOT, `systemd/greenwave-${name}@.service`), 'utf8');
   return new Map(
@@ -45,7 +45,7 @@ const outputOf = (command: string, ...args: string[]): string | undefined => {
   }
 };
 
-/** Every group of system calls that this host's systemd knows, with its members. */
+/** All system call groups that this host's systemd defines, with their members. */
 const groups = new Map(
   (outputOf('systemd-analyze', 'syscall-filter') ?? '')
     .split(/^(?=@)/m)
@@ -65,8 +65,8 @@ const missing = [
 describe.each([
   ['lamps', lamps],
   ['node', node],
-])('the unit of %s', (_, settings) => {
-  test('lets its process write every file and folder that the command line names', () => {
+])('the %s unit', (_, settings) => {
+  test('allows writing to every file and directory on its command line', () => {
     expect(settings.get('ProtectSystem')).toBe('strict');
     const state = `/var/lib/${settings.get('StateDirectory')}/`;
     const words = wordsOf(settings, 'ExecStart');
@@ -79,7 +79,7 @@ describe.each([
     expect(settings.get('Environment')).toBe(`TMPDIR=/run/${settings.get('RuntimeDirectory')}`);
   });
 
-  test('sets nothing that ends a healthy process of Node', () => {
+  test('has no setting that would terminate a healthy Node.js process', () => {
     for (const key of ['WatchdogSec', 'MemoryDenyWriteExecute']) {
       expect(settings.has(key), key).toBe(false);
     }
@@ -88,7 +88,7 @@ describe.each([
 });
 
 describe.skipIf(isSkipped('processes under the filters of the systemd units', missing))(
-  'under the filters of their units',
+  'under the system call filters of their units',
   () => {
     let bench: Bench;
     beforeEach(() => {
@@ -96,14 +96,14 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
     });
     afterEach(() => bench.clear());
 
-    /** The same command as in the unit, with the folders of this test. */
+    /** Runs a unit's `ExecStart` command with this test's directories. */
     const launch = (
       settings: ReadonlyMap<string, string>,
       values: Record<string, string>,
       ...more: readonly string[]
     ) => {
       const allowed = wordsOf(settings, 'SystemCallFilter');
-      // Without a filter in the unit every call is allowed.
+      // If the unit has no filter, allow every system call.
       const calls = (allowed.length > 0 ? allowed : [...groups.keys()]).flatMap(callsIn);
       const families = wordsOf(settings, 'RestrictAddressFamilies').join();
       const [, ...args] = wordsOf(settings, 'ExecStart').map((word) =>
@@ -138,14 +138,14 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
         ),
       );
 
-    test('a node and its lamp driver light a green, tell their metrics, and stop', async () => {
+    test('a node and its lamp driver show a green, report their metrics, and shut down', async () => {
       const values = await prepare();
       const driver = launch(lamps, values);
       const controller = launch(node, values);
       await controller.fact('wire.opened');
       await lights(driver, 'green');
       const teller = launch(metrics, values, '--port', '0');
-      const url = await teller.until('its address', () => /^http:\S+/.exec(teller.stdout)?.[0]);
+      const url = await teller.until('the metrics URL', () => /^http:\S+/.exec(teller.stdout)?.[0]);
       expect(await ask(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
       controller.signal('SIGTERM');
       expect(await controller.ended()).toBe(0);
@@ -153,7 +153,7 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       expect(await driver.ended()).toBe(0);
     });
 
-    test('the gateway to a control room tells it who it is', async () => {
+    test('the RSMP gateway sends its Version message to the supervisor', async () => {
       const values = await prepare();
       const driver = launch(lamps, values);
       const controller = launch(node, values);
@@ -178,7 +178,7 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       room.close();
     });
 
-    test('the command of the manual clears a latch', async () => {
+    test('the documented command clears a latch', async () => {
       const driver = launch(lamps, await prepare());
       await lights(driver, 'flashingAmber');
       writeFileSync(bench.path('bulbs/crossing/north/green/value'), '1\n', { flag: 'r+' });
@@ -193,11 +193,11 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
         .replace('sudo -u greenwave', 'env')
         .replace('/run/greenwave', bench.folder)
         .replace(' greenwave clear x1 /etc/greenwave', ` "$0" "$1" clear crossing ${bench.folder}`);
-      // The driver refuses for one period of a flashing lamp after the repair.
+      // Retry, because the driver rejects the request for one flash period after the repair.
       await vi.waitFor(() => {
         const args = ['-c', command, process.execPath, program];
         const said = execFileSync('sh', args, { cwd: bench.folder, encoding: 'utf8' });
-        expect(said).toContain('Cleared: it shows steady red now');
+        expect(said).toContain('Cleared: the intersection shows steady red');
       }, 20_000);
     });
   },

@@ -1,5 +1,6 @@
 /**
- * `greenwave up --sumo`: a district of real processes with traffic simulated by SUMO in real time.
+ * Tests `greenwave up --sumo`, which runs a district of real processes with real-time traffic from
+ * SUMO.
  */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -8,7 +9,7 @@ import type { DistrictFile } from '../../protocol/district/district.ts';
 import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../simulation/traffic/small-town.ts';
 import { Bench, discoveryPort, type Process, processesWith } from './processes.ts';
 
-tellSumoLeftOut('that real processes light the lamps of SUMO in real time');
+tellSumoLeftOut('real processes controlling SUMO traffic in real time');
 
 let bench: Bench;
 beforeEach(() => {
@@ -16,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.clear());
 
-test('without SUMO, greenwave up explains at once how to install it', async () => {
+test('without SUMO, greenwave up fails immediately with installation instructions', async () => {
   const how = { env: { PATH: '/nowhere', SUMO_HOME: '' } };
   const up = bench.launch(['up', '--sumo', 'town.sumocfg'], how);
   expect(await up.ended()).toBe(2);
@@ -25,16 +26,16 @@ test('without SUMO, greenwave up explains at once how to install it', async () =
   );
 });
 
-test('options for SUMO are rejected without --sumo', async () => {
+test('SUMO options are rejected without --sumo', async () => {
   const up = bench.start('up', '--sense', 'loops');
   expect(await up.ended()).toBe(2);
-  expect(up.stderr).toContain('--sense needs --sumo');
+  expect(up.stderr).toContain('--sense can only be used with --sumo');
 });
 
-describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of four streets', () => {
+describe.skipIf(!isInstalled || process.platform !== 'linux')('at a four-way intersection', () => {
   const { config } = isInstalled ? makeSmallTown() : { config: '' };
 
-  /** A district at its own port, with short greens. */
+  /** Imports a district with short greens and a unique discovery port. */
   const districtAt = async (place: number): Promise<string> => {
     const file = bench.path('imported.json');
     const imported = bench.start('import', config.replace('.sumocfg', '.net.xml'), '-o', file);
@@ -53,7 +54,7 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of fou
     return bench.start('up', file, '--sumo', config, '--json');
   };
 
-  /** The process of SUMO: it alone has this option. */
+  /** Returns the pid of SUMO, which is the only process with the `--remote-port` option. */
   const sumoOf = async (up: Process): Promise<number> => {
     await up.until('traffic', () => up.lines.some(({ kind }) => kind === 'traffic'));
     const [pid, ...others] = processesWith('--remote-port').filter((one) =>
@@ -63,7 +64,7 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of fou
     return Number(pid);
   };
 
-  /** Waits for lamps in this state, from a given line on. */
+  /** Waits for a lamp state that satisfies the predicate, starting at journal line `from`. */
   const untilLamps = (up: Process, from: number, is: typeof isGreen) =>
     up.until(is.name, () =>
       up.lines
@@ -71,11 +72,11 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of fou
         .some((line) => line.kind === 'lamps' && Object.values(line.lamps).some(is)),
     );
 
-  test('follows the lamps of a node; while the node is dead they flash, and SUMO goes on', async () => {
+  test('SUMO follows a node’s lamps, and keeps running with flashing lamps after the node is killed', async () => {
     const up = await startUp(7);
     const sumo = await sumoOf(up);
     await untilLamps(up, 0, isGreen);
-    await up.until('a node that hears sensors', () =>
+    await up.until('a node to receive sensor readings', () =>
       up.lines.some(
         (line) => line.kind === 'state' && line.machine === 'arrivals' && line.value === 'sighted',
       ),
@@ -87,7 +88,7 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of fou
     process.kill(started.pid, 'SIGKILL');
     await untilLamps(up, killed, isFlashing);
     const since = up.lines.length;
-    await up.until('traffic that goes on', () =>
+    await up.until('further traffic', () =>
       up.lines.slice(since).some(({ kind }) => kind === 'traffic'),
     );
     expect(processesWith(config)).toContain(`${sumo}`);
@@ -99,11 +100,11 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('a crossing of fou
     expect(processesWith(config)).toEqual([]);
   }, 120_000);
 
-  test('ends with an error when SUMO does', async () => {
+  test('greenwave up exits with an error if SUMO is killed', async () => {
     const up = await startUp(8);
     process.kill(await sumoOf(up), 'SIGKILL');
     expect(await up.ended(45_000)).toBe(2);
-    expect(up.stderr).toContain('SUMO is gone: SUMO was ended by SIGKILL');
+    expect(up.stderr).toContain('lost the connection to SUMO: SUMO was terminated by SIGKILL');
     expect(processesWith(config)).toEqual([]);
   }, 90_000);
 });

@@ -1,4 +1,7 @@
-/** `greenwave up` as users start it: one command runs a whole district, which can grow. */
+/**
+ * Tests `greenwave up` from the command line. One command runs a whole district, which further
+ * nodes can join.
+ */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -22,11 +25,11 @@ const joined = (up: Process, count: number) => {
 };
 
 /**
- * One view of `count` nodes, one leader that all follow at the end, and green lamps at every
- * intersection.
+ * Waits until `count` nodes share one membership view and one leader, and every intersection has
+ * shown a green.
  */
 const runs = async (up: Process, count: number) => {
-  await up.until(`one view of ${count}`, () => joined(up, count));
+  await up.until(`a common view of ${count} nodes`, () => joined(up, count));
   await up.until('one leader', () => {
     const leaderOf = new Map<string, string>();
     for (const line of up.lines) {
@@ -35,7 +38,7 @@ const runs = async (up: Process, count: number) => {
     }
     return leaderOf.size === count && new Set(leaderOf.values()).size === 1;
   });
-  await up.until('green everywhere', () => {
+  await up.until('a green at every intersection', () => {
     const green = new Set<string>();
     for (const line of up.lines) {
       if (line.kind !== 'lamps') continue;
@@ -45,16 +48,16 @@ const runs = async (up: Process, count: number) => {
   });
 };
 
-test('the shipped arterial of six runs, prints nothing but journal lines, and stops by itself', async () => {
+test('the bundled six-node arterial runs, prints only journal lines, and exits after the given duration', async () => {
   const up = bench.start('up', '--json', '--for', '20');
   await runs(up, 6);
   expect(await up.ended(45_000)).toBe(0);
   expect(up.rubbish).toEqual([]);
   const last = up.lines.at(-1);
   expect(last).toMatchObject({ kind: 'summary', unsafe: 0, nodes: 6, largestView: 6 });
-  // The nodes have waited for the lamp driver.
+  // The nodes waited for the lamp driver before they started.
   expect(up.findFact('lamps.lost')).toBeUndefined();
-  // Vehicles drive, and every node receives sensor readings.
+  // Traffic is simulated, and every node receives sensor readings.
   expect(last).toMatchObject({ traffic: { came: expect.any(Number) } });
   expect(up.lines.filter(({ kind }) => kind === 'roads')).toHaveLength(1);
   expect(up.lines.filter(({ kind }) => kind === 'traffic').length).toBeGreaterThan(5);
@@ -67,7 +70,7 @@ test('the shipped arterial of six runs, prints nothing but journal lines, and st
 }, 90_000);
 
 test.skipIf(process.platform !== 'linux')(
-  'nodes whose lamp driver cannot start never begin, and end at once',
+  'if the lamp driver cannot start, the nodes exit immediately without starting their machines',
   async () => {
     const file = bench.file('crossroads.json', crossroads(2, discoveryPort(7)));
     const driver = bench.start('lamps', file, '--json');
@@ -81,10 +84,10 @@ test.skipIf(process.platform !== 'linux')(
 
 const scenarios = new URL('../../../shared/scenarios/', import.meta.url);
 const isThere = existsSync(fileURLToPath(scenarios));
-if (!isThere) console.log('left out: districts imported from ../shared/scenarios, which is absent');
+if (!isThere) console.log('skipping imported districts: ../shared/scenarios does not exist');
 
 test.skipIf(process.platform !== 'linux')(
-  'a second Ctrl-C ends everything at once, and leaves no process',
+  'a second Ctrl-C exits immediately and leaves no processes behind',
   { tags: 'long', timeout: 120_000 },
   async () => {
     const file = bench.file('crossroads.json', crossroads(2, discoveryPort(5)));
@@ -92,7 +95,7 @@ test.skipIf(process.platform !== 'linux')(
     await runs(up, 2);
     expect(processesWith(file)).toHaveLength(4);
     up.signal('SIGINT');
-    await up.until('a node that stops', () => up.findFact('membership.left'));
+    await up.until('a node to leave', () => up.findFact('membership.left'));
     up.signal('SIGINT');
     expect(await up.ended()).toBe(1);
     await expect.poll(() => processesWith(file), { timeout: 30_000 }).toEqual([]);
@@ -100,7 +103,7 @@ test.skipIf(process.platform !== 'linux')(
 );
 
 test.skipIf(process.platform !== 'linux')(
-  'a district whose `greenwave up` was killed ends by itself, and the next start works',
+  'if `greenwave up` is killed, its district shuts down and can be started again',
   { tags: 'long', timeout: 120_000 },
   async () => {
     const file = bench.file('crossroads.json', crossroads(2, discoveryPort(6)));
@@ -120,7 +123,7 @@ test.skipIf(!isThere).each([
   { name: 'ingolstadt7', count: 7 },
   { name: 'cologne3', count: 3 },
 ])(
-  'the imported streets of $name run',
+  'the imported network $name runs',
   { tags: 'long', timeout: 90_000 },
   async ({ name, count }) => {
     const net = fileURLToPath(new URL(`${name}/${name}.net.xml`, scenarios));
@@ -135,7 +138,7 @@ test.skipIf(!isThere).each([
   },
 );
 
-test("status shows the view, the leader and the commit, and is in no node's view", {
+test('greenwave status shows the view, the leader and the commit index without joining the cluster', {
   tags: 'long',
   timeout: 60_000,
 }, async () => {
@@ -151,7 +154,7 @@ test("status shows the view, the leader and the commit, and is in no node's view
   for (const node of run.nodes.values()) expect(viewOf(node).size).toBe(2);
 });
 
-test('a node that only its own file describes joins a running district, and leaves it', {
+test('a node that is described only in its own district file joins a running district and then leaves', {
   tags: 'long',
   timeout: 90_000,
 }, async () => {

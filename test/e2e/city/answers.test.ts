@@ -1,4 +1,7 @@
-/** A question over a real NATS server has one answer, whole and from the district, or none. */
+/**
+ * Tests request-reply over a real NATS server. A request yields either one complete response that
+ * is authenticated by the district, or an error.
+ */
 import { randomBytes } from 'node:crypto';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -13,7 +16,7 @@ const keys = keyring();
 let server: NatsServer;
 let connection: NatsConnection;
 
-const isThere = hasNats('questions and their answers');
+const isThere = hasNats('NATS request-reply tests');
 beforeAll(async () => {
   if (!isThere) return;
   server = await NatsServer.open(bench);
@@ -25,7 +28,7 @@ afterAll(async () => {
   await bench.clear();
 });
 
-/** Answers every question on the subject with this content, as an answer to the question `id`. */
+/** Responds to every request on `subject` with `content`, authenticated for the request id `id`. */
 const serve = (subject: string, content: object, by = keys, id = question.id) =>
   connection.subscribe(subject, {
     callback: (_, message) => void answer(message, content, { id, keys: by }),
@@ -33,8 +36,8 @@ const serve = (subject: string, content: object, by = keys, id = question.id) =>
 const asked = (subject: string, limitMs = 30_000) =>
   ask(connection, question, { subject, limitMs, keys });
 
-describe.skipIf(!isThere)('an answer', () => {
-  test('that is larger than any message of the server comes whole', async () => {
+describe.skipIf(!isThere)('a response', () => {
+  test('is received in full even if it exceeds the server’s message size limit', async () => {
     const content = { text: randomBytes(2_500_000).toString('base64') };
     serve('large', content);
     const found = (await asked('large')) as typeof content;
@@ -42,20 +45,20 @@ describe.skipIf(!isThere)('an answer', () => {
   });
 
   test.each([
-    ['of somebody without the keys', keyring(2), 'q1'],
-    ['to an earlier question', keys, 'q0'],
-  ])('%s does not count', async (name, by, id) => {
+    ['from a sender with different keys', keyring(2), 'q1'],
+    ['to an earlier request', keys, 'q0'],
+  ])('%s is rejected', async (name, by, id) => {
     const subject = name.replaceAll(' ', '-');
     serve(subject, {}, by, id);
-    await expect(asked(subject)).rejects.toThrow('not from a holder of these keys');
+    await expect(asked(subject)).rejects.toThrow('the response failed authentication');
   });
 
-  test('is not waited for where nobody could give it', async () => {
+  test('is not awaited if the subject has no responders', async () => {
     await expect(asked('nobody', 3_600_000)).rejects.toMatchObject({ isNobody: true });
   });
 
-  test('that does not come is missed after the limit', async () => {
+  test('times out if the responder never sends it', async () => {
     connection.subscribe('silent', { callback: () => {} });
-    await expect(asked('silent', 100)).rejects.toThrow('no answer came within 0.1 s');
+    await expect(asked('silent', 100)).rejects.toThrow('no response within 0.1 s');
   });
 });

@@ -1,4 +1,7 @@
-/** Two districts of real processes, with simulated traffic, tell each other which vehicles come. */
+/**
+ * Two districts of real processes with simulated traffic exchange forecasts of the vehicles that
+ * cross their border.
+ */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { splitCity } from '../../../integrations/nats/split/split-city.ts';
@@ -10,7 +13,7 @@ const bench = new Bench();
 const arterial = JSON.parse(
   readFileSync(new URL('../../../districts/arterial.json', import.meta.url), 'utf8'),
 ) as DistrictFile;
-const isThere = hasNats('vehicles that come over the border of a district');
+const isThere = hasNats('cross-border vehicle forecast tests');
 let server: NatsServer;
 
 afterAll(async () => {
@@ -19,7 +22,7 @@ afterAll(async () => {
 });
 
 test.skipIf(!isThere)(
-  'the node at the border hears of vehicles that come from the other district',
+  'a border node receives forecasts of vehicles arriving from the other district',
   async () => {
     server = await NatsServer.open(bench);
     const { districts } = splitCity(arterial, 3);
@@ -32,10 +35,11 @@ test.skipIf(!isThere)(
       return { up, gateway, nodes: district.intersections.map(({ node }) => node) };
     });
     expect(running).toHaveLength(2);
-    // No node of a district forecasts for itself, and an observer is named after what it does.
+    // Only forecasts from the other district are sent by the gateway's observer, whose id starts
+    // with `operator-`.
     for (const { up, nodes } of running) {
       const heard = await up.until(
-        'vehicles from the other district',
+        'a forecast from the other district',
         () =>
           up.lines.find(
             (line) =>

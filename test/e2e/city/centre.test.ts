@@ -1,6 +1,6 @@
 /**
- * Districts behind servers of their own tell their centre how they are. The servers have the
- * configuration files of docs/city.md.
+ * Districts report their status to a control centre through their own NATS leaf servers. The
+ * servers use the configuration files in docs/city.md.
  */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -18,13 +18,13 @@ import { manualServer } from './manual-server.ts';
 import { hasNats } from './nats.ts';
 
 const bench = new Bench();
-const isThere = hasNats('what a centre shows of its districts');
+const isThere = hasNats('control centre tests');
 const servers: NatsServer[] = [];
 const connections: NatsConnection[] = [];
 
 let hub: NatsServer;
 let north: NatsConnection;
-/** As in the gateway of the north. */
+/** Publishes reports as the gateway of district `north` would. */
 let engine: StreamEngine;
 
 beforeAll(async () => {
@@ -54,22 +54,25 @@ afterAll(async () => {
 const startCentre = (): Process =>
   bench.start('centre', '--nats', hub.url, '--json', '--page-port', '0', '--keep', '20');
 
-/** The server beside the district runs all the time, so it keeps each event at once. */
+/**
+ * Publishes an event. It is stored immediately, because the district's leaf server is never
+ * stopped.
+ */
 const keep = (id: string) => engine.keep(event('north', id, Date.now()), () => {});
 
-/** The ids of all events that it has printed. */
+/** Returns the ids of all events that the control centre has printed. */
 const happeningsIn = ({ stdout }: Process): string[] =>
   [...stdout.matchAll(/"kind":"happening","name":"north","happening":\{.*?"id":"(\w+)"/g)].map(
     ([, id = '']) => id,
   );
 
-/** Opens the page's stream, and gathers its messages until they are as wanted. */
+/** Opens the web UI's stream and collects messages until they satisfy the predicate. */
 const pageUntil = async (
   centre: Process,
   are: (messages: readonly CentreMessage[]) => boolean,
 ): Promise<readonly CentreMessage[]> => {
   const page = await centre.until(
-    'the page',
+    'the web UI URL',
     () => /http:(\/\/[\d.:]+\/)/.exec(centre.stdout)?.[1],
   );
   const socket = new WebSocket(`ws:${page}stream`);
@@ -89,7 +92,9 @@ const idsIn = (messages: readonly CentreMessage[]): string[] =>
     districts.flatMap(({ happenings = [] }) => happenings.map(({ id }) => id)),
   );
 
-/** A summary every now and then, as from a gateway, until the centre knows the district. */
+/**
+ * Publishes a summary periodically, as a gateway does, until the control centre lists the district.
+ */
 const tellUntilKnown = async (centre: Process): Promise<void> => {
   const tell = () => engine.replace(summary('north', { atMs: Date.now() }));
   const telling = setInterval(tell, 500);
@@ -98,7 +103,7 @@ const tellUntilKnown = async (centre: Process): Promise<void> => {
 };
 
 test.skipIf(!isThere)(
-  'what happens while the link is cut, and while the centre does not run, is shown later, and once',
+  'events that occur while the link or the control centre is down are shown later, exactly once',
   async () => {
     const centre = startCentre();
     await tellUntilKnown(centre);
@@ -107,7 +112,7 @@ test.skipIf(!isThere)(
       process.until(id, () => happeningsIn(process).includes(id));
     await shown(centre, 'first');
     await hub.stop();
-    await centre.until('the loss of the server', () => /it is not reached/.test(centre.stdout));
+    await centre.until('the lost server connection', () => /connection lost/.test(centre.stdout));
     keep('second');
     await hub.start();
     await shown(centre, 'second');
@@ -119,7 +124,8 @@ test.skipIf(!isThere)(
     const next = startCentre();
     const messages = await pageUntil(next, (all) => idsIn(all).length >= 3);
     expect(idsIn(messages).sort()).toEqual(['first', 'second', 'third']);
-    // Nobody has told anything since, so this is the age of the last summary.
+    // No summary has been published since the restart, so `seenMs` is the time of the last stored
+    // summary.
     const { districts } = (await pageUntil(next, () => true))[0] ?? { districts: [] };
     expect(districts).toMatchObject([{ name: 'north', summary: { leader: 'n1' } }]);
     expect(districts[0]?.seenMs).toBe(districts[0]?.summary?.atMs);
@@ -130,7 +136,7 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'the parts of a log come to the centre, which names what is missing between them',
+  'the control centre receives event log parts and reports gaps between them',
   async () => {
     const centre = startCentre();
     await tellUntilKnown(centre);
@@ -145,7 +151,7 @@ test.skipIf(!isThere)(
       const part = { ...told, fromMs, untilMs: fromMs + 1000 };
       expect(await engine.append('x1', async () => part)).toBe(true);
     }
-    await centre.until('what is missing', () =>
+    await centre.until('a report of the gap', () =>
       /"id":"log x1 3000","kind":"logMissing"/.test(centre.stdout),
     );
     expect(centre.stdout.match(/logMissing/g)).toHaveLength(1);
@@ -156,20 +162,22 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'a district cannot speak for another one, neither on its subject nor on its own',
+  'a district cannot impersonate another district, on either district’s subject',
   async () => {
     const centre = startCentre();
     await tellUntilKnown(centre);
     const forged = bytesOf(summary('south', { atMs: Date.now() }));
-    // The server at the centre lets nothing pass on the subject of the south.
+    // The central server does not permit `north` to publish on the subject of `south`.
     north.publish(subjectsOf('south').summary, forged);
     north.publish(subjectsOf('north').summary, forged);
-    await centre.until('the refusal', () => /"kind":"refused","name":"north"/.test(centre.stdout));
+    await centre.until('the rejection', () =>
+      /"kind":"refused","name":"north"/.test(centre.stdout),
+    );
     const [first] = await pageUntil(centre, () => true);
     const { districts = [], refused } = first ?? {};
     expect(districts.map(({ name }) => name)).toEqual(['north']);
     expect(refused?.count).toBeGreaterThan(0);
-    expect(refused?.last).toContain('south, which is another district');
+    expect(refused?.last).toContain('the message is about another district (south)');
     centre.signal('SIGTERM');
     expect(await centre.ended()).toBe(0);
   },
@@ -177,14 +185,17 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'a district hears which vehicles come to it, and can announce none in the name of another one',
+  'a district receives forecasts addressed to it, but cannot publish forecasts as another district',
   async () => {
     const south = await connect({ servers: hub.url });
     connections.push(south);
     const forged: string[] = [];
     const ofTheWest = subjectsOf('west').platoons('south');
     south.subscribe(ofTheWest, { callback: (_, { subject }) => void forged.push(subject) });
-    /** Servers tell each other who wants to hear something, which takes a moment. */
+    /**
+     * Publishes repeatedly until a message is delivered, because subscriptions take time to
+     * propagate between servers.
+     */
     const passes = async (from: NatsConnection, to: NatsConnection, subject: string) => {
       const heard = new Promise<void>((resolve) => {
         to.subscribe(subject, { max: 1, callback: () => resolve() });

@@ -1,4 +1,4 @@
-/** A district of real processes tells its city how it is, through a real NATS server. */
+/** A district of real processes reports its status through a real NATS server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { CityEvent, LogPart, Summary } from '../../../integrations/nats/messages.ts';
 import { streamsOf } from '../../../integrations/nats/subjects.ts';
@@ -7,14 +7,14 @@ import { type Running, startDistrict } from '../district.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
-/** With characters that mean something in a subject. */
+/** A district name with characters that are special in NATS subjects. */
 const NAME = 'old.town*';
 const streams = streamsOf(NAME);
 const bench = new Bench();
 let run: Running;
 let server: NatsServer;
 
-const isThere = hasNats('what a district tells its city');
+const isThere = hasNats('district reporting tests');
 
 beforeAll(async () => {
   if (!isThere) return;
@@ -31,15 +31,15 @@ const saying = (process: Process, text: RegExp) =>
   process.until(`${text}`, () => text.test(process.stdout));
 
 /**
- * Reads again and again, because a server tells nobody what it has stored. Logs are handed on once a
- * minute, so the limit is several minutes.
+ * Polls until `read` returns a value, because the server sends no notification when it stores a
+ * message. The timeout is several minutes, because event logs are forwarded only once a minute.
  */
 const eventually = async <T>(read: () => Promise<T | undefined>, limitMs = 200_000): Promise<T> => {
   const endMs = performance.now() + limitMs;
   for (;;) {
     const found = await read();
     if (found !== undefined) return found;
-    if (performance.now() > endMs) throw new Error('it did not come in time');
+    if (performance.now() > endMs) throw new Error('timed out while polling');
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
 };
@@ -57,10 +57,10 @@ const order = async (...words: readonly string[]) => {
 };
 
 test.skipIf(!isThere)(
-  'two gateways and a restarted server keep every event once',
+  'each event is stored exactly once with two gateways and a server restart',
   async () => {
     const both = [gateway(), gateway()];
-    for (const one of both) await saying(one, /is found/);
+    for (const one of both) await saying(one, /discovered district/);
     const first = await summary(({ present }) => present === 2);
     expect(first).toMatchObject({ district: NAME, leader: run.leader, nodes: 2, flashing: [] });
     await order('x1', 'flash');
@@ -69,15 +69,15 @@ test.skipIf(!isThere)(
     });
     await server.kill();
     await order('x1', 'normal');
-    for (const one of both) await saying(one, /x1: .* by order is over/);
+    for (const one of both) await saying(one, /x1: override ended: /);
     await server.start();
     const about = await eventually(async () => {
       const found = (await events()).filter(({ text }) => text.startsWith('x1: '));
       return found.length >= 2 ? found : undefined;
     });
     expect(about.map(({ text }) => text)).toEqual([
-      'x1: yellow flash by order',
-      'x1: yellow flash by order is over',
+      'x1: override set: yellow flash',
+      'x1: override ended: yellow flash',
     ]);
     const all = await events();
     expect(new Set(all.map(({ id }) => id)).size).toBe(all.length);
@@ -88,7 +88,7 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'the parts of a log follow each other, whoever sends them',
+  'event log parts stay contiguous when another gateway takes over',
   async () => {
     const partsAt = async (intersection: string) =>
       (await server.contentOf<LogPart>(streams.past)).filter(
@@ -100,7 +100,7 @@ test.skipIf(!isThere)(
     one.signal('SIGKILL');
     await one.ended();
     const two = gateway();
-    await saying(two, /is found/);
+    await saying(two, /discovered district/);
     const parts = await eventually(async () => {
       const found = await partsAt('x1');
       return found.length > before + 1 ? found : undefined;

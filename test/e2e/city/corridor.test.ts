@@ -7,7 +7,7 @@ import { Bench, discoveryPort } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const bench = new Bench();
-const isThere = hasNats('corridors over borders');
+const isThere = hasNats('cross-border corridor tests');
 const districts: Running[] = [];
 let server: NatsServer;
 
@@ -37,13 +37,13 @@ afterAll(async () => {
 });
 
 test.skipIf(!isThere)(
-  'both districts adopt the same plan some minutes after their gateways have found each other',
+  'both districts adopt the same plan within minutes after their gateways discover each other',
   async () => {
     const more = ['--corridor', 'main', '--clock-bound', '20', '--no-logs'];
     const gateways = districts.map(({ file }) =>
       bench.start('city', file, '--nats', server.url, ...more),
     );
-    const agreed = /plan (corridor:main\.\d+) is agreed/;
+    const agreed = /plan (corridor:main\.\d+) committed as entry/;
     const plans = await Promise.all(
       gateways.map((one) => one.until(`${agreed}`, () => agreed.exec(one.stdout)?.[1], 300_000)),
     );

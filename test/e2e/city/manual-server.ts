@@ -1,13 +1,18 @@
-/** NATS servers by the configuration files of docs/city.md, on ports and in folders of a test. */
+/**
+ * Creates NATS servers from the configuration files in docs/city.md, substituting the ports and
+ * directories of a test.
+ */
 import { mkdirSync } from 'node:fs';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import type { Bench } from '../processes.ts';
 
 interface Places {
   readonly port: number;
-  /** Where the server at the centre listens for those beside districts. */
+  /** The port on which the central server accepts connections from the districts' leaf servers. */
   readonly leafPort: number;
-  /** Further texts of the file, and what stands for them here. */
+  /**
+   * Additional substitutions in the configuration file, as pairs of search text and replacement.
+   */
   readonly changes?: readonly (readonly [string, string])[];
 }
 

@@ -1,4 +1,4 @@
-/** A real NATS server for tests, on a free port of this host, with a folder of its own. */
+/** Runs a real NATS server for tests, on a free local port and with its own storage directory. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -15,10 +15,10 @@ const isInstalled = (): boolean => {
   }
 };
 
-/** Whether there is a server to test with. Says what is left out if not. */
+/** Returns true if `nats-server` is installed. Otherwise logs which tests are skipped. */
 export const hasNats = (what: string): boolean => {
   const isThere = isInstalled();
-  if (!isThere) console.log(`left out: ${what}; nats-server is not installed`);
+  if (!isThere) console.log(`skipping ${what}: nats-server is not installed`);
   return isThere;
 };
 
@@ -49,9 +49,9 @@ export class NatsServer {
     });
   }
 
-  /** Ends it at once. What it has acknowledged is on its disk. */
+  /** Kills the server with SIGKILL. Messages that it has acknowledged are already on disk. */
   async kill(): Promise<void> {
-    // Without its server it would wait.
+    // Do not await `close()`, which would block if the server is unreachable.
     void this.#connection?.close().catch(() => {});
     const process = this.#process;
     if (!process || process.exitCode !== null) return;
@@ -59,7 +59,7 @@ export class NatsServer {
     await once(process, 'exit');
   }
 
-  /** Every message in a stream, as JSON. */
+  /** Returns all messages in a stream, parsed as JSON. */
   async contentOf<T>(stream: string): Promise<T[]> {
     if (!this.#connection) return [];
     const manager = await jetstreamManager(this.#connection);

@@ -1,6 +1,6 @@
 /**
- * Operators' commands reach a district of real processes through a real NATS server, with the same
- * results as beside it, and what was recorded on the way has no effect.
+ * Sends operator commands to a district of real processes through a real NATS server. The results
+ * match those of local commands, and replayed commands have no effect.
  */
 
 import { connect, type NatsConnection } from '@nats-io/transport-node';
@@ -22,7 +22,7 @@ let centre: NatsConnection;
 let operator = '';
 let gateway: Process;
 
-const isThere = hasNats('orders from the centre of a city');
+const isThere = hasNats('tests of commands from the control centre');
 
 beforeAll(async () => {
   if (!isThere) return;
@@ -35,7 +35,9 @@ beforeAll(async () => {
   const district = crossroads(2, discoveryPort(23), NAME);
   run = await startDistrict(bench, district, () => ['--key-file', nodes]);
   gateway = bench.start('city', run.file, '--nats', server.url, '--key-file', limited);
-  await gateway.until('orders', () => gateway.stdout.includes('operators at the centre can order'));
+  await gateway.until('orders', () =>
+    gateway.stdout.includes('accepting orders from the control centre'),
+  );
 }, 120_000);
 afterAll(async () => {
   await centre?.close();
@@ -50,8 +52,8 @@ const greenwave = async (...words: readonly string[]) => {
 };
 const signed = (...words: readonly string[]) => greenwave(...words, '--key-file', operator);
 
-describe.skipIf(!isThere)('from the centre', () => {
-  test('people see the nodes, and what stands by order', async () => {
+describe.skipIf(!isThere)('from the control centre', () => {
+  test('operators can list the nodes and the active overrides', async () => {
     const status = await greenwave('status', run.file);
     expect(status.said()).toMatchObject({
       groups: [{ district: NAME, leader: run.leader, view: ['n1', 'n2'] }],
@@ -60,7 +62,7 @@ describe.skipIf(!isThere)('from the centre', () => {
     expect((await greenwave('order', run.file)).said()).toEqual({ orders: [] });
   }, 60_000);
 
-  test('an order is followed by the lamps, and counts once, whoever repeats it', async () => {
+  test('an override takes effect at the lamps, and a replay of it is rejected', async () => {
     const recorded: Uint8Array[] = [];
     const tap = centre.subscribe(subject, { callback: (_, { data }) => void recorded.push(data) });
     await centre.flush();
@@ -73,12 +75,12 @@ describe.skipIf(!isThere)('from the centre', () => {
     for (const bytes of recorded) {
       const order = JSON.parse(Buffer.from(bytes).toString());
       const answer = await ask(centre, order, { subject, limitMs: 10_000, keys: undefined });
-      expect(answer).toEqual({ refusal: 'it was said before, and an order counts once' });
+      expect(answer).toEqual({ refusal: 'replayed order: its nonce has already been used' });
     }
     expect((await greenwave('order', run.file)).said()).toEqual({ orders: [] });
   }, 120_000);
 
-  test('a plan and green along a route are followed to the lamps', async () => {
+  test('a plan and a route preemption are tracked until the lamps follow them', async () => {
     const plan = await signed('plan', '--cycle', '14', run.file);
     expect(plan.code).toBe(0);
     expect(plan.said().nodes.map(({ node }: { node: string }) => node)).toEqual(['n1', 'n2']);
@@ -87,12 +89,12 @@ describe.skipIf(!isThere)('from the centre', () => {
     expect(calls.said().calls).toMatchObject([{ intersection: 'x1' }, { intersection: 'x2' }]);
   }, 180_000);
 
-  test('keys are rotated while the gateway runs, and it goes on to take orders', async () => {
+  test('the gateway continues to accept orders after a key rotation', async () => {
     const files = [bench.path('town.key'), operator, bench.path('city.key')];
     for (const step of [1, 2, 3]) {
       expect(await bench.start('key', 'rotate', ...files).ended()).toBe(0);
       const isTaken = ({ stdout, stderr }: Process) =>
-        `${stdout}${stderr}`.split('has taken the keys of').length > step;
+        `${stdout}${stderr}`.split('reloaded the keys from').length > step;
       for (const one of [gateway, ...run.nodes.values()]) {
         await one.until(`step ${step}`, () => isTaken(one));
       }
@@ -101,15 +103,18 @@ describe.skipIf(!isThere)('from the centre', () => {
     expect((await signed('order', 'x2', 'normal', run.file)).code).toBe(0);
   }, 180_000);
 
-  test('what cannot be done is refused with the reason, and nobody waits for a district that is not there', async () => {
+  test('invalid commands are rejected with a reason, and a command for an absent district fails instead of waiting', async () => {
     const elsewhere = bench.file('other.json', crossroads(2, discoveryPort(23), 'elsewhere'));
     const cases: [readonly string[], string][] = [
-      [['priority', 'x1', 'EW', run.file, '--key-file', operator], 'a key that does not suffice'],
-      [['preempt', 'x1', 'EW', run.file], 'takes signed orders only'],
-      [['preempt', 'x1', 'up', run.file, '--key-file', operator], 'no group up at x1'],
-      [['preempt', 'x1', 'NS', run.file, '--clear', '--key-file', operator], 'x1/NS stands'],
+      [['priority', 'x1', 'EW', run.file, '--key-file', operator], 'does not permit this command'],
+      [['preempt', 'x1', 'EW', run.file], 'accepts only signed orders'],
+      [['preempt', 'x1', 'up', run.file, '--key-file', operator], 'unknown signal group up at x1'],
+      [
+        ['preempt', 'x1', 'NS', run.file, '--clear', '--key-file', operator],
+        'no active preemption with id x1/NS',
+      ],
       [['contract', run.file], 'without --nats'],
-      [['order', elsewhere], 'nobody answers for elsewhere'],
+      [['order', elsewhere], 'no gateway responds for elsewhere'],
     ];
     for (const [words, reason] of cases) {
       const { code, stderr } = await greenwave(...words);

@@ -1,4 +1,7 @@
-/** Districts and people reach the centre over TLS, with the configuration files of docs/city.md. */
+/**
+ * Districts and operators connect to the control centre over TLS, using the configuration files in
+ * docs/city.md.
+ */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, expect, test } from 'vitest';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
@@ -11,7 +14,7 @@ import { hasOpenssl, ownCertificate } from '../rsmp/certificates.ts';
 import { manualServer } from './manual-server.ts';
 import { hasNats } from './nats.ts';
 
-const what = 'cities over TLS';
+const what = 'NATS TLS tests';
 const isThere = hasNats(what) && hasOpenssl(what);
 const bench = new Bench();
 const servers: NatsServer[] = [];
@@ -24,7 +27,7 @@ afterAll(async () => {
 });
 
 test.skipIf(!isThere)(
-  'a district tells its centre how it is over TLS, and whoever trusts another certificate hears nothing',
+  'a district reports to the control centre over TLS, and a client that trusts a different certificate cannot connect',
   async () => {
     const [port = 0, leafPort = 0, northPort = 0] = await freePorts(3);
     const [atCentre = '', besideNorth = '', tlsAtCentre = '', tlsBesideNorth = ''] = blocksOf(
@@ -62,7 +65,7 @@ test.skipIf(!isThere)(
 
     const deceived = bench.start('status', ...address, '--nats-ca', strange.cert);
     expect(await deceived.ended()).toBe(2);
-    expect(deceived.stderr).toMatch(/is not reached: .*certificate/);
+    expect(deceived.stderr).toMatch(/cannot connect to the NATS server \S+: .*certificate/);
   },
   120_000,
 );

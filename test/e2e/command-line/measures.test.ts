@@ -1,4 +1,7 @@
-/** `greenwave measures` as users call it: what it prints and writes, and what it says is missing. */
+/**
+ * Tests `greenwave measures` from the command line: its output, the files that it writes, and its
+ * warnings about missing input.
+ */
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -24,20 +27,20 @@ const TERMINATIONS = [
   '2026-05-12 08:00:00,12,2,ForceOff,12',
 ];
 
-test('one measure is one table in CSV', async () => {
+test('a single measure is printed as one CSV table', async () => {
   const { stdout, stderr } = await measures('main-street.csv --measure terminations --csv');
   expect(stdout.split('\n').slice(0, 2)).toEqual(TERMINATIONS);
   expect(stderr).toBe('');
 });
 
-test('several measures have their names above their tables', async () => {
+test('with several measures, each table is preceded by the measure’s name', async () => {
   const { stdout } = await measures('main-street.csv --measure terminations has_data --csv');
   const [one, other] = stdout.split('\n\n').map((table) => table.split('\n'));
   expect(one?.slice(0, 3)).toEqual(['terminations', ...TERMINATIONS]);
   expect(other?.slice(0, 2)).toEqual(['has_data', 'TimeStamp,DeviceId']);
 });
 
-test('each row is an object in JSON, with its measure', async () => {
+test('with --json, each row is an object that includes the measure’s name', async () => {
   const { stdout } = await measures('main-street.csv --measure terminations --json');
   expect(JSON.parse(stdout.split('\n')[0] ?? '')).toEqual({
     measure: 'terminations',
@@ -49,7 +52,7 @@ test('each row is an object in JSON, with its measure', async () => {
   });
 });
 
-test('a folder gets a file for each measure', async () => {
+test('with --output, each measure is written to its own file', async () => {
   await measures('main-street.csv --detectors detectors.csv --output all');
   expect(readdirSync(bench.path('all'))).toContain('split_failures.csv');
   const text = readFileSync(bench.path('all/terminations.csv'), 'utf8');
@@ -59,29 +62,33 @@ test('a folder gets a file for each measure', async () => {
   expect(JSON.parse(first)).toMatchObject({ DeviceId: 12, Total: 12 });
 });
 
-test('measures that need what is missing are named with the remedy', async () => {
+test('measures that lack required input are reported as skipped, with a remedy', async () => {
   const alone = await measures('main-street.csv');
   expect(alone.stderr).toContain(
-    'left out: arrival_on_green, split_failures, yellow_red: name a file with --detectors',
+    'skipped arrival_on_green, split_failures, yellow_red: use --detectors to specify a file',
   );
-  expect(alone.stderr).toContain('left out: detector_health: it compares days');
+  expect(alone.stderr).toContain(
+    'skipped detector_health: at least 14 days of logs are required to compare days',
+  );
   const log = readFileSync(bench.path('main-street.csv'), 'utf8');
   bench.file('no-offs.csv', log.replace(/^.*,81,.*\n/gm, ''));
   const withoutOffs = await measures('no-offs.csv --detectors detectors.csv');
   expect(withoutOffs.stderr).toContain(
-    'left out: split_failures: the logs have no events with code 81',
+    'skipped split_failures: the logs have no events with code 81',
   );
   const other = await measures('main-street.csv --detectors detectors.csv --device 7');
-  expect(other.stderr).not.toContain('name a file');
+  expect(other.stderr).not.toContain('specify a file');
   bench.file('others.csv', 'DeviceId,Phase,Function,Parameter\n7,2,Advance,1\n');
   const others = await measures('main-street.csv --detectors others.csv');
-  expect(others.stderr).toContain('others.csv has detectors of 7, and the logs are of 12');
+  expect(others.stderr).toContain('others.csv lists detectors for 7, but the logs are from 12');
   bench.file('two.csv', `${log}2026-05-12 08:29:00,5,1,2\n`);
   const two = await measures('two.csv --detectors detectors.csv');
-  expect(two.stderr).toContain('detectors.csv has no detectors of 5; measures that need them');
+  expect(two.stderr).toContain(
+    'detectors.csv lists no detectors for 5; measures that require detectors',
+  );
 });
 
-test('a log without events is named, and the others are measured', async () => {
+test('an empty log is reported, and the remaining logs are measured', async () => {
   bench.file('quiet.csv', 'TimeStamp,DeviceId,EventId,Parameter\n');
   const both = await measures('quiet.csv main-street.csv --measure terminations --csv');
   expect(both.stderr).toBe('quiet.csv has no events\n');
@@ -89,10 +96,10 @@ test('a log without events is named, and the others are measured', async () => {
   bench.file('power-cut.dat', '');
   const alone = await measures('quiet.csv power-cut.dat', 2);
   expect(alone.stderr).toContain('power-cut.dat has no events');
-  expect(alone.stderr).toContain('there is nothing to measure; name other logs');
+  expect(alone.stderr).toContain('the logs contain no events; specify other log files');
 });
 
-test('a name that a spreadsheet would take for a formula stays text', async () => {
+test('a device name that a spreadsheet would interpret as a formula is escaped', async () => {
   const log = readFileSync(bench.path('main-street.csv'), 'utf8');
   bench.file('formula.csv', log.replaceAll(',12,', ',=1+1,'));
   const { stdout } = await measures('formula.csv --measure has_data --csv');
@@ -100,26 +107,29 @@ test('a name that a spreadsheet would take for a formula stays text', async () =
 });
 
 test.each([
-  ['none.csv', 'there is no file none.csv'],
-  ['.', '. is a folder, not a file'],
-  ['main-street.csv --measure splat', 'There are has_data, actuations, '],
+  ['none.csv', 'none.csv does not exist'],
+  ['.', '. is a directory, not a file'],
+  ['main-street.csv --measure splat', 'Valid measures are has_data, actuations, '],
   ['main-street.csv --bin 7', 'It must be one of 5, 10, 15, 20, 30, 60.'],
-  ['main-street.csv --detectors main-street.csv', 'main-street.csv:1 names no column'],
-  ['detectors.csv', 'detectors.csv:1 names no column TimeStamp, EventId'],
-  ['main-street.csv --output main-street.csv/x', 'cannot be written: a part of the path is no'],
+  ['main-street.csv --detectors main-street.csv', 'main-street.csv:1 has no column'],
+  ['detectors.csv', 'detectors.csv:1 has no column TimeStamp, EventId'],
+  [
+    'main-street.csv --output main-street.csv/x',
+    'cannot be written: a component of the path is not',
+  ],
   ['main-street.csv --json --csv', "option '--json' cannot be used with option '--csv'"],
-])('greenwave measures %s ends with a message', async (line, message) => {
+])('greenwave measures %s fails with an error message', async (line, message) => {
   const { stderr, stdout } = await measures(line, 2);
   expect(stderr).toContain(message);
   expect(stderr).not.toMatch(/^ {4}at /m);
   expect(stdout).toBe('');
 });
 
-test('a log of many hours needs no more memory than a short one', async () => {
+test('memory use does not grow with the length of the log', async () => {
   const begin = Date.UTC(2026, 4, 12);
   const names = Array.from({ length: 30 }, (_, hour) => {
     const from = begin + hour * 3_600_000;
-    // Eight a second, which would fill 50 MB if they were kept.
+    // Eight events per second would occupy 50 MB if all were held in memory.
     const events = Array.from({ length: 28_800 }, (_, k): LogEvent => {
       return { at: from + k * 125, device: '', code: 81 + (k % 2), parameter: (k >> 1) % 60 };
     });
@@ -130,7 +140,7 @@ test('a log of many hours needs no more memory than a short one', async () => {
   const args = ['measures', ...names, '--measure', 'actuations', 'timeline', '--csv'];
   const process = bench.launch(args, { flags: ['--max-old-space-size=24'] });
   expect(await process.ended(120_000), process.stderr).toBe(0);
-  // 14,400 vehicles an hour, on 60 detectors.
+  // Each hour has 14,400 vehicles across 60 detectors, or 60 per detector and 15-minute bin.
   const rows = process.stdout.split('\n').filter((line) => /,12,\d+,60$/.test(line));
   expect(rows).toHaveLength(30 * 4 * 60);
 }, 180_000);

@@ -1,6 +1,6 @@
 /**
- * A user's mistake ends a command with exit code 2 and one message that names place and remedy,
- * never with a stack trace.
+ * On a user error, a command exits with code 2 and prints one message with the location and a
+ * remedy, never a stack trace.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -23,22 +23,25 @@ mkdirSync(join(bench.folder, 'folder'));
 makeKeys(join(bench.folder, 'town.key'), true);
 
 test.each([
-  ['up none.json', 'there is no file none.json'],
-  ['up folder', 'folder is a folder, not a file'],
-  ['up copied.json', 'copied.json:1:1 is not valid JSON: the lines that begin with ```'],
+  ['up none.json', 'none.json does not exist'],
+  ['up folder', 'folder is a directory, not a file'],
+  [
+    'up copied.json',
+    'copied.json:1:1 is not valid JSON: the file contains Markdown code fences; remove the lines that begin with ```',
+  ],
   ['clear town.json x1', 'Did you mean greenwave clear x1 town.json?'],
-  ['plan none.json town.json', 'there is no file none.json\n'],
-  ['plan town.json', 'town.json is a district without plans'],
-  ['call x9 walk town.json', 'town.json has no intersection x9; it has x1, x2'],
-  ['call x1 walk town.json', 'with its TMPDIR'],
-  ['preempt x1 NS --route x1:NS town.json', 'leave out "x1 NS"'],
+  ['plan none.json town.json', 'none.json does not exist\n'],
+  ['plan town.json', 'town.json is a district file without plans'],
+  ['call x9 walk town.json', 'town.json has no intersection x9; available intersections: x1, x2'],
+  ['call x1 walk town.json', 'with the same TMPDIR'],
+  ['preempt x1 NS --route x1:NS town.json', 'remove "x1 NS"'],
   ['key rotate town.key', 'greenwave key rotate town.key town.operator.key'],
   ['key rotate', "missing required argument 'files'"],
-  ['up --port 3', 'there is no option --port; did you mean --page-port?'],
-  ['drive town.net.xml', 'it is a network; name the scenario (.sumocfg)'],
-  ['import town.json', 'town.json: line 1: this is no XML file; nothing was imported'],
-  ['bench-traffic town.json', 'town.json is a file, not a folder'],
-  ['lamps town.json x1 --driver files:town.json', 'cannot be written: a part of the path'],
+  ['up --port 3', 'unknown option --port; did you mean --page-port?'],
+  ['drive town.net.xml', 'the file is a network; specify the scenario (.sumocfg)'],
+  ['import town.json', 'town.json: line 1: not an XML file; nothing was imported'],
+  ['bench-traffic town.json', 'town.json is a file, not a directory'],
+  ['lamps town.json x1 --driver files:town.json', 'cannot be written: a component of the path'],
 ])('greenwave %s', async (line, message) => {
   const process = bench.start(...line.split(' '));
   expect(await process.ended()).toBe(2);
@@ -46,29 +49,33 @@ test.each([
   expect(process.stderr).not.toMatch(/^ {4}at /m);
 });
 
-test('a port of the page that is taken is named', async () => {
+test('a web UI port that is already in use is reported', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => other.once('listening', resolve));
   const { port } = other.address() as { port: number };
   const process = bench.start('watch', 'town.json', '--page-port', `${port}`);
   expect(await process.ended()).toBe(2);
-  expect(process.stderr).toContain(`port ${port} is taken; name another by --page-port`);
+  expect(process.stderr).toContain(`port ${port} is in use; specify another port with --page-port`);
   other.close();
 });
 
-test('a district that ran too briefly to light a lamp is no success, and says why', async () => {
+test('a run that is too short to light a lamp fails with an explanation', async () => {
   const process = bench.start('up', 'town.json', '--for', '0.1', '--no-page', '--no-traffic');
   expect(await process.ended()).toBe(1);
-  expect(process.stdout).toMatch(/No lamp was lit within .* Run it longer, such as --for 60\./);
+  expect(process.stdout).toMatch(
+    /No lamp was lit within .* Run for longer, for example with --for 60\./,
+  );
 });
 
-test('a node whose folder for data cannot be used says so once, and that it keeps nothing', async () => {
+test('a node with an unusable data directory reports the error once and runs without persistent storage', async () => {
   const process = bench.start('node', 'town.json', 'n1', '--data', 'town.json');
-  await process.until('its greeting', () =>
-    process.rubbish.some((line) => /^n1 serves/.test(line)),
+  await process.until('the startup message', () =>
+    process.rubbish.some((line) => /^n1 controls/.test(line)),
   );
   const lines = process.stdout + process.stderr;
-  expect(lines).toContain('n1 serves x1 of mistaken, keeps nothing on disk');
-  expect(lines).toContain('town.json cannot be used as a store: a part of the path is no folder;');
-  expect(lines).not.toMatch(/lamp driver lost|OPERATORS/);
+  expect(lines).toContain('n1 controls x1 in mistaken, without persistent storage');
+  expect(lines).toContain(
+    'town.json cannot be used as a store: a component of the path is not a directory;',
+  );
+  expect(lines).not.toMatch(/lost the connection to the lamp driver|OPERATORS/);
 });

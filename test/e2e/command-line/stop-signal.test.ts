@@ -1,4 +1,6 @@
-/** A command that has printed something can be stopped: it ends by itself, with exit code 0. */
+/**
+ * Once a command has printed its first output, SIGINT makes it shut down cleanly with exit code 0.
+ */
 import { afterAll, expect, test } from 'vitest';
 import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort } from '../processes.ts';
@@ -12,9 +14,9 @@ test.each([
   'inspect --port 0',
   'lamps town.json x1 --driver memory',
   'node town.json n1',
-])('greenwave %s ends cleanly when it is stopped after its first line', async (line) => {
+])('greenwave %s exits cleanly on SIGINT after its first line of output', async (line) => {
   const process = bench.start(...line.split(' '));
-  await process.until('its first line', () => process.stdout !== '');
+  await process.until('the first line of output', () => process.stdout !== '');
   process.signal('SIGINT');
   expect(await process.ended()).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** The event logs of a SUMO run tell the same as what the run itself has counted. */
+/** Checks that the event logs of a SUMO run are consistent with the statistics of the run. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,9 +24,12 @@ import {
   tellSumoLeftOut,
 } from '../../simulation/traffic/small-town.ts';
 
-tellSumoLeftOut('that event logs of SUMO agree with what a run counts');
+tellSumoLeftOut('the comparison of event logs with the statistics of a SUMO run');
 
-/** The longest time for which somebody stood at the line of a phase at red. In seconds. */
+/**
+ * Returns the longest time, in seconds, that a vehicle waited at the stop line of a phase without a
+ * green.
+ */
 const longestRedS = (events: readonly LogEvent[], lines: ReadonlyMap<number, number>): number => {
   const lit = new Set<number>();
   const standing = new Map<number, number>();
@@ -49,7 +52,7 @@ const longestRedS = (events: readonly LogEvent[], lines: ReadonlyMap<number, num
   return longestMs / 1000;
 };
 
-test.skipIf(!isInstalled)('a run under SUMO writes logs that agree with its figures', async () => {
+test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistics', async () => {
   const scenario = await readScenario(makeSmallTown().config);
   const times = { amber: 3, redClearance: 1, minGreen: 5, forecasts: true };
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-run-'));
@@ -70,7 +73,8 @@ test.skipIf(!isInstalled)('a run under SUMO writes logs that agree with its figu
 
   const lines = detectors.filter(({ purpose }) => purpose === 'Presence');
   const phases = new Map(lines.map(({ channel, phase }) => [channel, phase]));
-  // The run counts whole seconds, and whoever stands a little before the loop.
+  // Allow a tolerance, because the run counts whole seconds and includes vehicles that stop just
+  // short of the loop.
   expect(outcome.longestRedS).toBeGreaterThan(10);
   expect(Math.abs(longestRedS(events, phases) - outcome.longestRedS)).toBeLessThanOrEqual(4);
 
@@ -84,6 +88,7 @@ test.skipIf(!isInstalled)('a run under SUMO writes logs that agree with its figu
   const all = sum((row) => Number(row['Total_Actuations']));
   const onGreen = sum((row) => Number(row['Total_Actuations']) * Number(row['Percent_AOG']));
   expect(all).toBeGreaterThanOrEqual(outcome.arrived);
-  // The run moves vehicles on that a queue has held up; a detector cannot.
+  // Allow a tolerance, because the run corrects arrival times for delay in a queue, which a
+  // detector cannot do.
   expect(Math.abs((100 * onGreen) / all - outcome.arrivalsOnGreenPercent)).toBeLessThan(10);
 });

@@ -1,6 +1,6 @@
 /**
- * A lamp driver and a node keep the event log of their intersection, which others read as they read
- * those of controllers. A disk that takes nothing changes no lamp.
+ * A lamp driver and a node write their intersection's event log, which other tools can read like
+ * the log of a conventional controller. A disk that accepts no writes does not affect the lamps.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
@@ -43,13 +43,13 @@ const start = () => {
   };
 };
 
-/** How often north turned green. */
+/** Returns how many times the signal group `north` turned green. */
 const greensOf = ({ lines }: Process): number => {
   const shown = lines.flatMap((line) => (line.kind === 'lamps' ? [line.lamps['north']] : []));
   return shown.filter((lamp, k) => lamp === 'green' && shown[k - 1] !== 'green').length;
 };
 
-test('the greens of the log are those of the lamps, in every format', async () => {
+test('the event log records the greens that the lamps showed, in every format', async () => {
   const { run, read } = start();
   const { lamps, node } = run();
   await lamps.until('three greens', () => greensOf(lamps) >= 3);
@@ -65,13 +65,13 @@ test('the greens of the log are those of the lamps, in every format', async () =
   expect(new Set(events.map(({ device }) => device))).toEqual(new Set(['7115']));
   const greens = events.filter(({ code, parameter }) => code === GREEN && parameter === 1);
   expect(greens.length).toBe(greensOf(lamps));
-  // Why greens ended is known to the node alone.
+  // Code 6 (force off) comes from the node's log, because only the node knows why a green ended.
   expect(events.some(({ code }) => code === 6)).toBe(true);
 
   const server = read('--serve', `${discoveryPort(32)}`);
-  await server.until('its address', () => server.stdout.includes('http://'));
+  await server.until('the server URL', () => server.stdout.includes('http://'));
   const url = server.stdout.trim();
-  // What happened in the last seconds is not served yet.
+  // The server does not yet serve events from the last few seconds.
   const since = '?since=01-01-2026%2000:00:00.0';
   expect(await ask(`${url}${since}`)).toMatchObject({ code: 200, text: /<EventResponses>/ });
   expect(await ask(url, 'elsewhere.example')).toMatchObject({ code: 403 });
@@ -94,29 +94,29 @@ const ask = (url: string, host?: string) =>
     asked.end();
   });
 
-test('what is not there is refused with the remedy', async () => {
+test('a request for a missing log or missing detectors fails with a remedy', async () => {
   const { read } = start();
   const log = read();
   expect(await log.ended()).toBe(2);
   expect(log.stderr).toContain('crossing has no event log in');
   const detectors = read('--detectors');
   expect(await detectors.ended()).toBe(2);
-  expect(detectors.stderr).toContain('lists no lanes of crossing');
+  expect(detectors.stderr).toContain('defines no lanes for crossing');
 });
 
-test('lamps go on though one disk hangs and the other is full', async () => {
+test('the lamps keep running when one log file blocks and the other is on a full disk', async () => {
   const hanging = cabinetFile(bench.path('log'), 'crossing', 'lamps');
   mkdirSync(dirname(hanging), { recursive: true });
-  // A pipe that nobody reads never opens.
+  // Opening a FIFO for writing blocks until it has a reader.
   execFileSync('mkfifo', [hanging]);
   symlinkSync('/dev/full', cabinetFile(bench.path('log'), 'crossing', 'node-n1'));
   const { lamps, node } = start().run();
   await lamps.until('three greens', () => greensOf(lamps) >= 3);
   const isTold = () =>
     node.lines.some(
-      (line) => line.kind === 'error' && line.message.includes('the event log is not written'),
+      (line) => line.kind === 'error' && line.message.includes('cannot write the event log'),
     );
-  await node.until('a word about the full disk', isTold);
+  await node.until('an error about the full disk', isTold);
   const before = greensOf(lamps);
   await lamps.until('more greens', () => greensOf(lamps) > before);
   node.signal('SIGTERM');

@@ -1,6 +1,6 @@
 /**
- * The inspector server with real connections: who may connect, what late and slow viewers receive,
- * and how misbehaving clients are disconnected.
+ * Tests the inspector server with real connections: access control, the messages that late and slow
+ * viewers receive, and the disconnection of misbehaving clients.
  */
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -16,7 +16,8 @@ let news: News[];
 let hear: () => void;
 
 beforeEach(async () => {
-  // Each test has its own list, because servers of earlier tests may still report disconnections.
+  // Use a new list for each test, because servers from earlier tests may still report
+  // disconnections.
   const own: News[] = [];
   news = own;
   hear = () => {};
@@ -51,7 +52,7 @@ const active = { snapshot: { status: 'active', value: 'on' } };
 const event = (id: string, k: number, size = 0) =>
   message('event', id, { event: { type: 'tick', k, burden: 'x'.repeat(size) } });
 
-/** A node with one actor that has sent `count` events of `size` bytes. */
+/** Connects a node with one actor, and sends `count` events of `size` bytes. */
 const busyNode = async (count: number, size = 0): Promise<WebSocket> => {
   const node = await nodeAt('d/n');
   node.send(message('actor', 'd/n/a', { definition: '{}', ...active }));
@@ -60,7 +61,7 @@ const busyNode = async (count: number, size = 0): Promise<WebSocket> => {
   return node;
 };
 
-test('a late viewer receives definitions, last snapshots, all kept messages, and then the present ones', async () => {
+test('a late viewer receives definitions, the latest snapshots, all buffered messages, and then live messages', async () => {
   const node = await busyNode(500);
   const early = new Receiver(url);
   await early.until('@xstate.event', ({ event }) => event['k'] === 499);
@@ -78,7 +79,7 @@ test('a late viewer receives definitions, last snapshots, all kept messages, and
   expect(ticks).toEqual(Array.from({ length: 501 }, (_, k) => k));
 });
 
-test('a node that dies is shown as stopped, also to later viewers', async () => {
+test('a node that disconnects is shown as stopped, including to viewers that connect later', async () => {
   const node = await busyNode(1);
   const early = new Receiver(url);
   await early.until('@xstate.event');
@@ -91,7 +92,7 @@ test('a node that dies is shown as stopped, also to later viewers', async () => 
   expect(late.told[1]).toEqual(lost);
 });
 
-test('a node’s new connection replaces its former one', async () => {
+test('a new connection from a node replaces its previous connection', async () => {
   const former = await busyNode(1);
   const ended = once(former, 'close');
   const receiver = new Receiver(url);
@@ -105,7 +106,7 @@ test('a node’s new connection replaces its former one', async () => {
 });
 
 describe('a viewer', () => {
-  test('is disconnected when it sends anything, and nobody receives what it sent', async () => {
+  test('is disconnected if it sends anything, and its message is not forwarded', async () => {
     const node = await busyNode(1);
     const heard: unknown[] = [];
     node.on('message', (data) => heard.push(data));
@@ -128,7 +129,7 @@ describe('a viewer', () => {
     expect(heard).toEqual([]);
   });
 
-  test('that does not read misses messages without delaying others, and starts again when it reads', async () => {
+  test('that stops reading misses messages without delaying other viewers, and is resynchronised when it resumes', async () => {
     const node = await busyNode(1);
     const slow = await opened(url);
     slow.pause();
@@ -140,8 +141,8 @@ describe('a viewer', () => {
       node.send(event('d/n/a', k, 100_000));
       await quick.until('@xstate.event', ({ event }) => event['k'] === k, quick.told.length);
     }
-    // The server looks at a viewer when there is room on the way to it. Until then the viewer costs
-    // nothing.
+    // The server handles a viewer only when its socket is writable, so a stalled viewer costs
+    // nothing until then.
     expect(news.some(({ kind }) => kind === 'dropped')).toBe(false);
     slow.resume();
     await told('dropped');
@@ -158,7 +159,7 @@ describe('a viewer', () => {
     expect(read.length).toBeLessThan(count);
   });
 
-  test('is rejected as the seventeenth, and accepted when another has left', async () => {
+  test('is rejected while 16 viewers are connected, and accepted after one disconnects', async () => {
     const viewers = await Promise.all(Array.from({ length: 16 }, () => opened(url)));
     expect(await refusedBy(url, {})).toBe(403);
     viewers[0]?.close();
@@ -169,18 +170,21 @@ describe('a viewer', () => {
 
 describe('the server rejects', () => {
   test.each([
-    { who: 'a page of anywhere', headers: { origin: 'https://stately.ai' } },
-    { who: 'a page of another server on this machine', headers: { origin: 'http://127.0.0.1:1' } },
-    { who: 'who calls this machine by another name', headers: { host: 'rebound.example:80' } },
-    { who: 'such a one with an origin to match', headers: rebound() },
-  ])('$who', async ({ headers }) => {
+    { name: 'a request from a remote origin', headers: { origin: 'https://stately.ai' } },
+    {
+      name: 'a request from another origin on this host',
+      headers: { origin: 'http://127.0.0.1:1' },
+    },
+    { name: 'a request with an unexpected Host header', headers: { host: 'rebound.example:80' } },
+    { name: 'a request with an unexpected Host header and a matching origin', headers: rebound() },
+  ])('$name', async ({ headers }) => {
     expect(await refusedBy(url, { headers })).toBe(403);
     const asNode = { ...headers, [NODE_HEADER]: 'd%2Fn' };
     expect(await refusedBy(url, { headers: asNode })).toBe(403);
     expect(await told('refused')).toBeDefined();
   });
 
-  test('messages of a node about another node, or invalid ones, are reported and not forwarded', async () => {
+  test('and reports invalid messages and messages about another node, without forwarding them', async () => {
     const node = await busyNode(1);
     const receiver = new Receiver(url);
     for (const said of [event('d/m/a', 1), 'rubbish', '[]']) node.send(said);
@@ -190,14 +194,14 @@ describe('the server rejects', () => {
     expect(receiver.toldOf('@xstate.event').map(({ event }) => event['k'])).toEqual([0, 8]);
     const reasons = news.flatMap((one) => (one.kind === 'refused' ? [one.reason] : []));
     expect(reasons).toEqual([
-      'd/n: it speaks for d/m/a',
-      'd/n: what it said is not JSON',
-      'd/n: the type of a message is not known',
-      'd/n: what it said is binary',
+      "d/n: message is about another node's actor: d/m/a",
+      'd/n: message is not valid JSON',
+      'd/n: unknown message type',
+      'd/n: binary messages are not supported',
     ]);
   });
 
-  test('a node that sends a message of more than four megabytes', async () => {
+  test('a message from a node that exceeds four megabytes', async () => {
     const node = await busyNode(1);
     node.on('error', () => {});
     node.send('x'.repeat(4 * MEGABYTE + 1));
@@ -210,11 +214,11 @@ function rebound() {
   return { host: 'rebound.example', origin: 'http://rebound.example' };
 }
 
-describe('the page of the inspector server', () => {
+describe('the inspector server’s HTML page', () => {
   const fetched = (path: string, init?: RequestInit) =>
     fetch(url.replace('ws:', 'http:') + path, init);
 
-  test('frames the inspector alone, and allows nothing else', async () => {
+  test('embeds the inspector in a frame, and its content security policy allows nothing else', async () => {
     const page = await fetched('/');
     const html = await page.text();
     expect(html).toContain('<iframe src="http://127.0.0.1:9/inspect?a=%22b%22"');
@@ -224,7 +228,7 @@ describe('the page of the inspector server', () => {
     expect(policy).toContain("frame-ancestors 'none'");
   });
 
-  test('is the only page, and can only be read', async () => {
+  test('is the only resource, and is read-only', async () => {
     const { status, headers } = await fetched('/other');
     expect(status).toBe(404);
     expect(headers.get('x-content-type-options')).toBe('nosniff');

@@ -1,6 +1,7 @@
 /**
- * The Stately inspector with real nodes: what the package's own receiver shows of five processes,
- * and that a stalled, hostile or missing inspector does not affect a node.
+ * Tests the Stately inspector with real nodes. Checks the messages that the `@statelyai/inspect`
+ * receiver gets from five processes, and that a stalled, malicious or missing inspector does not
+ * affect a node.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,11 +31,11 @@ interface Listening {
   readonly page: string;
 }
 
-/** The process, and the address of its stream. */
+/** Starts `greenwave inspect`, and returns the process and its stream URL. */
 const startInspector = async () => {
   const inspect = bench.start('inspect', '--port', '0', '--json');
   const lines = () => inspect.lines as unknown as { kind: string }[];
-  const listening = await inspect.until('an inspector that listens', () =>
+  const listening = await inspect.until('the inspector to listen', () =>
     lines().find(({ kind }) => kind === 'listening'),
   );
   return { inspect, lines, ...(listening as Listening) };
@@ -44,7 +45,7 @@ const isLeading = (message: ToldOf<'@xstate.snapshot'>) =>
   message.sessionId.endsWith('/election') &&
   JSON.stringify((message.snapshot as AnyMachineSnapshot).value).includes('"leader"');
 
-test('the inspector shows all machines of five processes, the leader, its death and the next leader', async () => {
+test('the inspector shows all machines of five nodes, the leader, its failure and the next leader', async () => {
   const { stream } = await startInspector();
   const run = await startDistrict(bench, crossroads(5, discoveryPort(13)), () => [
     '--inspect',
@@ -95,7 +96,7 @@ test('the inspector shows all machines of five processes, the leader, its death 
   await receiver.until('@xstate.actor', again, receiver.told.indexOf(dead));
 }, 90_000);
 
-test('greenwave up passes --inspect on to its nodes, and each node reports a missing inspector once', async () => {
+test('greenwave up forwards --inspect to its nodes, and each node reports a missing inspector once', async () => {
   const { inspect, lines, stream } = await startInspector();
   const file = bench.file('two.json', crossroads(2, discoveryPort(14)));
   const up = bench.start('up', file, '--json', '--inspect', stream);
@@ -107,35 +108,37 @@ test('greenwave up passes --inspect on to its nodes, and each node reports a mis
   expect(await inspect.ended()).toBe(0);
   const words = () =>
     up.lines.flatMap((line) =>
-      line.kind === 'error' && line.message.includes('no inspector') ? [line.node] : [],
+      line.kind === 'error' && line.message.includes('cannot reach an inspector')
+        ? [line.node]
+        : [],
     );
-  await up.until('a word of each node', () => words().length >= 2);
-  // Long enough for each node to have tried again.
+  await up.until('an error from each node', () => words().length >= 2);
+  // Wait long enough for each node to retry.
   const { t = 0 } = up.lines.at(-1) ?? {};
-  await up.until('a while', () => (up.lines.at(-1)?.t ?? 0) > t + 5000);
+  await up.until('five seconds to pass', () => (up.lines.at(-1)?.t ?? 0) > t + 5000);
   expect(words().toSorted()).toEqual(['n1', 'n2']);
   const { port } = new URL(stream);
   const second = bench.start('inspect', '--port', port, '--json');
   await second.until(
-    'both again',
+    'both nodes to reconnect',
     () => second.lines.filter(({ kind }) => (kind as string) === 'nodeCame').length === 2,
   );
   up.signal('SIGTERM');
   expect(await up.ended()).toBe(0);
 }, 90_000);
 
-test('a taken port and an invalid URL are reported as the operator’s mistakes, with a remedy', async () => {
+test('a port in use and an invalid URL are reported as user errors, with a remedy', async () => {
   const { stream } = await startInspector();
   const second = bench.start('inspect', '--port', new URL(stream).port);
   expect(await second.ended()).toBe(2);
-  expect(second.stderr).toMatch(/not free.*--port/);
+  expect(second.stderr).toMatch(/already in use.*--port/);
   const file = bench.file('one.json', crossroads(1, discoveryPort(15)));
   const node = bench.start('node', '--inspect', file, 'n1');
   expect(await node.ended()).toBe(2);
   expect(node.stderr).toMatch(/--inspect.*must begin with ws:/);
 });
 
-/** A server that nodes take for an inspector. */
+/** Starts a fake inspector server for nodes to connect to. */
 const falseInspector = async (does: (socket: import('ws').WebSocket) => void) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
@@ -153,7 +156,9 @@ const falseInspector = async (does: (socket: import('ws').WebSocket) => void) =>
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** The package's receiver in its own process, which can be suspended. */
+/**
+ * Runs the `@statelyai/inspect` receiver in a separate process, so that the test can suspend it.
+ */
 const viewerProcess = (url: string): ChildProcess => {
   const script = `import { createWebSocketReceiver } from '@statelyai/inspect';
     createWebSocketReceiver({ server: ${JSON.stringify(url)} });`;
@@ -161,7 +166,7 @@ const viewerProcess = (url: string): ChildProcess => {
   return spawn(process.execPath, args, { cwd: root, stdio: 'ignore' });
 };
 
-test('a node with a connected, stalled viewer keeps its heartbeat times', async () => {
+test('a stalled viewer does not delay a node’s heartbeats', async () => {
   let read: () => void = () => {};
   const dropped = new Promise<void>((resolve) => {
     read = resolve;
@@ -191,7 +196,7 @@ test('a node with a connected, stalled viewer keeps its heartbeat times', async 
   const peers = ['n1', 'n2', 'n3', 'n4'];
   const count = 60;
   await witness.until(
-    'enough beats of each',
+    'enough heartbeats from each peer',
     () => {
       const lines = witness.lines.slice(from);
       return peers.every((peer) => beatsOf(lines, 'n5', peer).length >= count);
@@ -199,19 +204,20 @@ test('a node with a connected, stalled viewer keeps its heartbeat times', async 
     60_000,
   );
   const beats = { lines: witness.lines.slice(from), by: 'n5' };
-  // Nobody inspects the other two nodes.
+  // n3 and n4 are not inspected, so they serve as the control group.
   expectBeats({ ...beats, peers: ['n1', 'n2'] }, { ...beats, peers: ['n3', 'n4'] });
   for (const node of run.nodes.values()) {
     expect(node.findFact('membership.left', () => true)).toBeUndefined();
   }
-  // The viewer was really stalled: now it reads that messages were dropped.
+  // Confirm that the viewer was stalled: after resuming, it receives a notice that messages were
+  // dropped.
   resume();
   await dropped;
   viewer.kill('SIGKILL');
   deaf.close();
 }, 150_000);
 
-test('nothing that an inspector sends reaches a machine or harms a node', async () => {
+test('messages from an inspector neither reach a machine nor harm a node', async () => {
   const stop = JSON.stringify({ type: '@xstate.event', event: { type: 'node.stop' } });
   let connections = 0;
   const hostile = await falseInspector((socket) => {
@@ -220,7 +226,7 @@ test('nothing that an inspector sends reaches a machine or harms a node', async 
       socket.send(said);
     }
     for (let k = 0; k < 100; k += 1) socket.ping();
-    // Too long: the node disconnects, and connects again.
+    // An oversized message makes the node disconnect and reconnect.
     if (connections === 2) socket.send('x'.repeat(2 ** 23));
     if (connections === 3) socket.close(4000);
     else if (connections % 2 === 0) setTimeout(() => socket.terminate(), 200);
@@ -235,7 +241,7 @@ test('nothing that an inspector sends reaches a machine or harms a node', async 
     expect(node.code).toBeUndefined();
     expect(node.findFact('membership.left', () => true)).toBeUndefined();
     const failed = node.lines.filter(
-      (line) => line.kind === 'error' && !line.message.includes('no inspector'),
+      (line) => line.kind === 'error' && !line.message.includes('cannot reach an inspector'),
     );
     expect(failed).toEqual([]);
   }

@@ -1,6 +1,6 @@
 /**
- * Viewers of an inspector server, for tests: the package's own receiver, and plain sockets that
- * misbehave.
+ * Test clients for the inspector server: the `@statelyai/inspect` receiver, and raw WebSockets for
+ * simulating misbehaving clients.
  */
 import { once } from 'node:events';
 import { createWebSocketReceiver, type StatelyInspectionEvent } from '@statelyai/inspect';
@@ -9,10 +9,13 @@ import WebSocket from 'ws';
 export type Told = StatelyInspectionEvent;
 export type ToldOf<K extends Told['type']> = Extract<Told, { type: K }>;
 
-/** Generous, because every wait ends as soon as its message arrives. */
+/** A generous timeout costs nothing, because each wait ends as soon as its message arrives. */
 const WAIT_MS = 30_000;
 
-/** The package's receiver. It keeps all messages, and lives until the server disconnects it. */
+/**
+ * Wraps the `@statelyai/inspect` receiver. Records all messages until the server closes the
+ * connection.
+ */
 export class Receiver {
   readonly told: Told[] = [];
   #news: () => void = () => {};
@@ -24,7 +27,10 @@ export class Receiver {
     });
   }
 
-  /** The first message of this type that `is` accepts, beginning with number `from`. */
+  /**
+   * Waits for the first message of the given type, at or after index `from`, that satisfies the
+   * predicate.
+   */
   async until<K extends Told['type']>(
     type: K,
     is: (message: ToldOf<K>) => boolean = () => true,
@@ -38,7 +44,7 @@ export class Receiver {
       }
       await new Promise<void>((resolve, reject) => {
         this.#news = resolve;
-        deadline.onabort = () => reject(new Error(`waited in vain for ${type}: ${is}`));
+        deadline.onabort = () => reject(new Error(`timed out waiting for ${type}: ${is}`));
       });
     }
   }
@@ -57,7 +63,7 @@ export const opened = async (
   return socket;
 };
 
-/** The HTTP status with which a connection is rejected. */
+/** Returns the HTTP status with which the server rejects a connection. */
 export const refusedBy = async (url: string, options: WebSocket.ClientOptions): Promise<number> => {
   const socket = new WebSocket(url, options);
   socket.on('error', () => {});

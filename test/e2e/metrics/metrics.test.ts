@@ -1,6 +1,6 @@
 /**
- * `greenwave metrics` beside a real district: it tells how nodes and lamp drivers are, to those who
- * may ask, and neither notices readers that are slow, paused or killed.
+ * Tests `greenwave metrics` with a real district. It reports the status of nodes and lamp drivers
+ * to permitted clients. Slow, paused or killed readers affect neither nodes nor lamp drivers.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -16,7 +16,7 @@ import { startDistrict } from '../district.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';
 import { ask, valueIn } from './web.ts';
 
-if (!promtool) console.log('left out: what promtool says of the metrics; it is not installed');
+if (!promtool) console.log('skipping metric validation: promtool is not installed');
 
 let bench: Bench;
 beforeEach(() => {
@@ -26,11 +26,14 @@ afterEach(() => bench.clear());
 
 const startMetrics = async (file: string): Promise<{ metrics: Process; url: URL }> => {
   const metrics = bench.start('metrics', file, '--port', '0');
-  const address = await metrics.until('its address', () => /^http:\S+/.exec(metrics.stdout)?.[0]);
+  const address = await metrics.until(
+    'the metrics URL',
+    () => /^http:\S+/.exec(metrics.stdout)?.[0],
+  );
   return { metrics, url: new URL(address) };
 };
 
-test('it tells who runs, who leads and who is gone, and whether the host is ready', async () => {
+test('reports running nodes, the leader, failed nodes and host readiness', async () => {
   const run = await startDistrict(bench, crossroads(2, discoveryPort(12)));
   const { url } = await startMetrics(run.file);
   const read = async () => (await ask(url)).body;
@@ -51,7 +54,7 @@ test('it tells who runs, who leads and who is gone, and whether the host is read
   if (promtool) expect(runPromtool(['check', 'metrics'], first)).toBe('');
 
   expect(await ask(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
-  // Of two nodes one votes and leads. The other is killed.
+  // In a two-node cluster, the leader is the only voter. Kill the other node.
   const [gone, left] = run.leader === 'n1' ? ['n2', 'n1'] : ['n1', 'n2'];
   run.nodes.get(gone)?.signal('SIGKILL');
   await expect
@@ -80,22 +83,22 @@ test('it tells who runs, who leads and who is gone, and whether the host is read
   );
   const ready = await ask(new URL('/readyz', url));
   expect(ready.status).toBe(503);
-  expect(ready.body).toContain(`${gone} does not answer\n`);
+  expect(ready.body).toContain(`${gone} is not responding\n`);
   expect(await ask(new URL('/healthz', url))).toEqual({ status: 200, body: 'ok\n' });
 }, 120_000);
 
-test('it answers nobody who asks by another name or wants to change something', async () => {
+test('rejects requests with an unexpected Host header or a write method', async () => {
   const { url } = await startMetrics(bench.file('d.json', crossroads(1, discoveryPort(13))));
   const strange = { headers: { host: `rebound.example:${url.port}` } };
   expect((await ask(url, strange)).status).toBe(403);
   expect((await ask(url, { method: 'POST' })).status).toBe(405);
   expect((await ask(new URL('/', url))).status).toBe(404);
   expect((await ask(new URL('/readyz', url))).body).toBe(
-    'no node and no lamp driver was found here\n',
+    'no node or lamp driver found on this host\n',
   );
 });
 
-/** A reader that asks again and again, and never reads. */
+/** Connects a client that sends a request repeatedly and never reads the responses. */
 const readNothing = (path: string, question = ''): Socket => {
   const socket = connect({ path });
   socket.on('error', () => {});
@@ -109,7 +112,7 @@ const greensOf = (lines: readonly JournalLine[]): number =>
   lines.filter((line) => line.kind === 'lamps' && Object.values(line.lamps).includes('green'))
     .length;
 
-test('readers that are slow, stopped or killed change no lamp', async () => {
+test('slow, suspended or killed readers do not affect the lamps', async () => {
   const run = await startDistrict(bench, crossroads(1, discoveryPort(14)));
   const { metrics, url } = await startMetrics(run.file);
   const district = readDistrict(run.file);
@@ -125,7 +128,7 @@ test('readers that are slow, stopped or killed change no lamp', async () => {
   await run.lamps.until('three more greens', () => greensOf(run.lamps.lines) >= since + 3);
   metrics.signal('SIGKILL');
   await asked;
-  // The driver has hung up on the one, and the node on all.
+  // The driver disconnects the flooding client, and the node disconnects all stalled clients.
   await expect
     .poll(() => [flood, ...held].every((socket) => socket.writable), { timeout: 20_000 })
     .toBe(false);
@@ -142,7 +145,7 @@ test('readers that are slow, stopped or killed change no lamp', async () => {
   expect(valueIn((await ask(again.url)).body, 'greenwave_node_up', 'node="n1"')).toBe(1);
 }, 120_000);
 
-test('the library of metrics is loaded for a question alone, so that no node has it', () => {
+test('prom-client is imported lazily on request, so nodes never load it', () => {
   const built = fileURLToPath(new URL('../../../dist/bin', import.meta.url));
   const files = readdirSync(built)
     .filter((name) => name.endsWith('.js'))
@@ -157,16 +160,18 @@ test('the library of metrics is loaded for a question alone, so that no node has
   expect(atOnce.map(({ name }) => name)).toEqual([]);
 });
 
-test('a lamp fault is an alarm until an operator has cleared it', async () => {
+test('a lamp fault raises an alarm that stays active until an operator clears the latch', async () => {
   const district = crossroads(1, discoveryPort(8));
   const file = bench.file('fault.json', district);
   const latch = ['--latch', bench.path('latches')];
   const lamps = bench.start('lamps', file, '--driver', `files:${bench.path('bulbs')}`, ...latch);
-  await lamps.until('its lamps', () => lamps.stdout.includes('drives the lamps'));
+  await lamps.until('the lamp driver to start', () =>
+    lamps.stdout.includes('controlling the lamps'),
+  );
   const node = bench.start('node', file, 'n1', '--lamps', 'own', '--json');
   const { url } = await startMetrics(file);
   const told = (standing: string) =>
-    node.until(`an alarm that is ${standing}`, () =>
+    node.until(`an alarm with status ${standing}`, () =>
       node.lines.find(
         (line) =>
           line.kind === 'alarm' && line.alarm === 'lampsLatched' && line.standing === standing,

@@ -1,4 +1,6 @@
-/** A real Prometheus reads a district of six, and tells when a node is killed. */
+/**
+ * A real Prometheus server scrapes a six-node district and fires an alert when a node is killed.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -11,7 +13,7 @@ import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort, type Process } from '../processes.ts';
 import { ask } from './web.ts';
 
-if (!prometheus) console.log('left out: a district that Prometheus reads; it is not installed');
+if (!prometheus) console.log('skipping the Prometheus test: prometheus is not installed');
 
 let bench: Bench;
 beforeEach(() => {
@@ -27,7 +29,10 @@ const freePort = async (): Promise<number> => {
   return typeof address === 'object' && address ? address.port : 0;
 };
 
-/** Reads `target` every second, with the rules of the manual but without their waits. */
+/**
+ * Starts Prometheus, which scrapes `target` every second and uses the documented alert rules
+ * without their `for` delays.
+ */
 const startPrometheus = async (target: string): Promise<URL> => {
   const rules = readFileSync(join(ROOT, 'docs/metrics/alerts.yml'), 'utf8');
   const config = {
@@ -49,10 +54,10 @@ const startPrometheus = async (target: string): Promise<URL> => {
   return new URL(`http://127.0.0.1:${port}`);
 };
 
-/** The names of the nodes for which this alert fires. */
+/** Returns the names of the nodes for which the alert is firing. */
 const firing = async (server: URL, alert: string): Promise<readonly string[]> => {
   const answer = await ask(new URL('/api/v1/alerts', server)).catch(() => undefined);
-  if (answer?.status !== 200) return ['no answer yet'];
+  if (answer?.status !== 200) return ['no response yet'];
   const { data } = JSON.parse(answer.body) as {
     readonly data: { readonly alerts: { state: string; labels: Record<string, string> }[] };
   };
@@ -67,13 +72,13 @@ const pidOf = (up: Process, node: string): number | undefined =>
   )[0];
 
 test.skipIf(!prometheus)(
-  'the alert fires for the one of six nodes that is killed',
+  'GreenwaveNodeDown fires for exactly the one killed node out of six',
   async () => {
     const file = bench.file('six.json', crossroads(6, discoveryPort(15)));
     const up = bench.start('up', file, '--json', '--no-traffic', '--page-port', '0');
-    const page = await up.until('the page', () => /The page: (\S+)/.exec(up.stderr)?.[1]);
+    const page = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
     const server = await startPrometheus(new URL(page).host);
-    await up.until('a leader that all follow', () => {
+    await up.until('all nodes to have a leader', () => {
       const led = up.lines.flatMap((line) =>
         line.kind === 'fact' && line.event.type === 'election.elected' ? line.node : [],
       );

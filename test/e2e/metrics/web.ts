@@ -1,4 +1,4 @@
-/** Requests to local servers, as a scraper sends them. */
+/** Sends HTTP requests to local servers, as a metrics scraper does. */
 import { request } from 'node:http';
 
 export interface Answer {
@@ -6,7 +6,9 @@ export interface Answer {
   readonly body: string;
 }
 
-/** One request, with any headers: `fetch` would not send another host. */
+/**
+ * Sends one HTTP request with arbitrary headers. `fetch` does not allow overriding the Host header.
+ */
 export const ask = (
   url: URL | string,
   options: { readonly method?: string; readonly headers?: Record<string, string> } = {},
@@ -22,7 +24,7 @@ export const ask = (
     asked.on('error', reject).end();
   });
 
-/** The value of a metric whose labels contain all of these. */
+/** Returns the value of the first sample of a metric that has all the given labels. */
 export const valueIn = (
   exposition: string,
   name: string,

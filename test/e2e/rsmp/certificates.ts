@@ -1,19 +1,19 @@
-/** Certificates for tests of TLS, signed by themselves, for `localhost`. */
+/** Generates self-signed certificates for `localhost`, for TLS tests. */
 import { execFileSync } from 'node:child_process';
 import type { Bench } from '../processes.ts';
 
-/** Whether there is an openssl to make them. Says what is left out if not. */
+/** Returns true if `openssl` is installed. Otherwise logs which tests are skipped. */
 export const hasOpenssl = (what: string): boolean => {
   try {
     execFileSync('openssl', ['version'], { stdio: 'ignore' });
     return true;
   } catch {
-    console.log(`left out: ${what}; there is no openssl to make certificates`);
+    console.log(`skipping ${what}: openssl is not installed`);
     return false;
   }
 };
 
-/** The paths of a new certificate and its key. */
+/** Creates a self-signed certificate, and returns the paths of the certificate and its key. */
 export const ownCertificate = (bench: Bench, name: string) => {
   const [cert, key] = [bench.path(`${name}.pem`), bench.path(`${name}.key`)];
   const names = 'subjectAltName=DNS:localhost,IP:127.0.0.1';

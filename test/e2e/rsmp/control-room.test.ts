@@ -1,6 +1,6 @@
 /**
- * A control room that speaks RSMP, and the gateway between it and a district of real processes. What
- * it orders is done; when it is hostile, lamps do not notice.
+ * Tests the RSMP gateway between a supervisor and a district of real processes. The supervisor's
+ * commands are executed, and a malicious supervisor does not affect the lamps.
  */
 import { chmodSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -55,7 +55,7 @@ const safe = () => {
 const ordering = (status: string) =>
   `command M0001 status=${status} securityCode=two timeout=0 intersection=0`;
 
-test('a control room reads what the lamps show, and orders yellow flash', async () => {
+test('a supervisor reads the signal group status and commands yellow flash', async () => {
   const room = supervisor('status S0001', ordering('YellowFlash'), 'watch S0011');
   gateway('--allow', 'M0001', '--codes', codes, '--insecure');
   await saying(room, /S0001 signalgroupstatus [\dA-GN]{2}, cyclecounter \d+/);
@@ -68,22 +68,22 @@ test('a control room reads what the lamps show, and orders yellow flash', async 
   safe();
 }, 120_000);
 
-test('what it ordered stands until it ends it, also when the gateway was away', async () => {
+test('a supervisor’s override stays active until the supervisor ends it, even across a gateway restart', async () => {
   const room = supervisor(ordering('NormalControl'), 'watch S0020');
   gateway('--allow', 'all', '--codes', codes, '--insecure');
   await saying(room, /S0020 .*controlmode control/);
   safe();
 }, 120_000);
 
-test('without TLS a control room only reads, unless people accept that', async () => {
+test('without TLS, a supervisor has read-only access unless --insecure is set', async () => {
   const room = supervisor(ordering('Dark'));
   const process = gateway('--allow', 'M0001', '--codes', codes);
-  await saying(room, /refuses: without TLS the control room may only read/);
-  await process.until('advice', () => process.stderr.includes('use --ca, or say --insecure'));
+  await saying(room, /rejected a message: without TLS the supervisor has read-only access/);
+  await process.until('advice', () => process.stderr.includes('use --ca or --insecure'));
 }, 60_000);
 
-test.runIf(hasOpenssl('RSMP over TLS'))(
-  'over TLS it orders, if its certificate is the right one',
+test.runIf(hasOpenssl('RSMP TLS tests'))(
+  'over TLS, a supervisor can send commands only if its certificate is trusted',
   async () => {
     const [own, stranger] = [ownCertificate(bench, 'room'), ownCertificate(bench, 'stranger')];
     const room = supervisor('command M0007 status=False securityCode=two');
@@ -110,7 +110,7 @@ test.runIf(hasOpenssl('RSMP over TLS'))(
   120_000,
 );
 
-/** A supervisor of its own kind. Returns its port. */
+/** Starts a fake supervisor with custom behaviour, and returns its port. */
 const strange = async (serve: (socket: Socket) => void): Promise<number> => {
   const server = createServer(serve);
   const sockets = new Set<Socket>();
@@ -129,7 +129,7 @@ const strange = async (serve: (socket: Socket) => void): Promise<number> => {
   return (server.address() as AddressInfo).port;
 };
 
-test('10,000 messages a second from it change no lamp', async () => {
+test('a flood of 10,000 messages per second from a supervisor does not affect the lamps', async () => {
   let sent = 0;
   const version = { RSMP: [{ vers: '3.2.2' }], siteId: [{ sId: SITE }], SXL: '1.2.1' };
   const mId = '00000000-0000-4000-8000-000000000000';
@@ -145,7 +145,7 @@ test('10,000 messages a second from it change no lamp', async () => {
       line('StatusRequest', { cId: SITE, sS: [{ sCI: 'S0001', n: 'stage' }] }) +
       '{"mType":"rSMsg"}\f\f"\f';
     const timer = setInterval(() => {
-      // What does not fit into the pipe waits, as it would at any sender.
+      // Respect backpressure, as a real sender would.
       for (let k = 0; k < 200 && !socket.writableNeedDrain; k += 1) {
         socket.write(flood);
         sent += 5;
@@ -156,7 +156,7 @@ test('10,000 messages a second from it change no lamp', async () => {
   const before = lampsAt('x1').length;
   const flooded = gatewayTo(port, ['--allow', 'all', '--codes', codes, '--insecure']);
   await saying(flooded, /refused/);
-  await run.lamps.until('ten changes of lamps', () => lampsAt('x1').length > before + 10);
+  await run.lamps.until('ten lamp changes', () => lampsAt('x1').length > before + 10);
   expect(sent).toBeGreaterThan(1_000);
   const since = lampsAt('x1').slice(before);
   expect(since.flatMap(({ lamps }) => Object.values(lamps))).not.toContain('flashingAmber');
@@ -164,7 +164,7 @@ test('10,000 messages a second from it change no lamp', async () => {
   safe();
 }, 120_000);
 
-test('one that never reads, or tells no version, is left alone', async () => {
+test('the gateway times out and reconnects if a supervisor never reads or sends its version', async () => {
   let connections = 0;
   let again: () => void = () => {};
   const returned = new Promise<void>((resolve) => {

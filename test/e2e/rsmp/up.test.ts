@@ -1,4 +1,6 @@
-/** `greenwave up --supervisor`: a whole district with its gateway to a control room. */
+/**
+ * Tests `greenwave up --supervisor`, which runs a whole district together with its RSMP gateway.
+ */
 import { afterAll, expect, test } from 'vitest';
 import { crossroads } from '../crossroads.ts';
 import { Bench, discoveryPort } from '../processes.ts';
@@ -6,14 +8,14 @@ import { Bench, discoveryPort } from '../processes.ts';
 const bench = new Bench();
 afterAll(() => bench.clear());
 
-test('shows its sites to a control room that speaks RSMP', async () => {
+test('greenwave up --supervisor connects its sites to an RSMP supervisor', async () => {
   const port = `${discoveryPort(19)}`;
   const room = bench.start('rsmp-supervisor', '--port', port, '--do', 'status S0001');
-  await room.until('listening', () => room.stdout.includes('listens'));
+  await room.until('listening', () => room.stdout.includes('listening on'));
   const file = bench.file('district.json', crossroads(2, discoveryPort(20), 'shown'));
   const up = bench.start('up', file, '--json', '--supervisor', `127.0.0.1:${port}`);
   await room.until('lamps', () => /shown\+x2=001TC000: S0001 signalgroupstatus/.test(room.stdout));
   up.signal('SIGINT');
   expect(await up.ended(45_000)).toBe(0);
-  expect(room.stdout).toContain('shown+x2=001TC000 is gone');
+  expect(room.stdout).toContain('shown+x2=001TC000 disconnected');
 }, 120_000);
