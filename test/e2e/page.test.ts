@@ -1,6 +1,6 @@
 /**
- * The page's server with real connections: who may connect, which messages it accepts, and what
- * happens to slow pages.
+ * Tests the web UI server over real connections: which clients may connect, which messages it
+ * accepts, and how it handles slow clients.
  */
 import { once } from 'node:events';
 import { request } from 'node:http';
@@ -30,14 +30,14 @@ const startUp = async (
 ): Promise<{ up: Process; url: URL; token: string }> => {
   const file = bench.file(`${name}.json`, crossroads(nodes, discoveryPort(place), name));
   const up = bench.start('up', file, '--json', '--page-port', '0');
-  const told = await up.until('the page', () => /The page: (\S+)/.exec(up.stderr)?.[1]);
+  const told = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
   const url = new URL(told);
   const token = new URLSearchParams(url.hash.slice(1)).get('token') ?? '';
   expect(token.length).toBeGreaterThan(20);
   return { up, url, token };
 };
 
-/** The status, headers and body of a response. */
+/** Sends an HTTP request and resolves with the status, headers and body of the response. */
 const ask = (url: URL, path: string, options: { method?: string; headers?: object } = {}) =>
   new Promise<{ status: number; headers: NodeJS.Dict<string | string[]>; body: string }>(
     (resolve, reject) => {
@@ -59,7 +59,7 @@ const ask = (url: URL, path: string, options: { method?: string; headers?: objec
 const stream = (url: URL, headers: Record<string, string> = {}) =>
   new WebSocket(`ws://${url.host}/stream`, { headers });
 
-/** The first message to the page that `is` accepts. */
+/** Resolves with the first server message that matches the predicate. */
 const heard = (socket: WebSocket, is: (word: ServerMessage) => boolean) =>
   new Promise<ServerMessage>((resolve, reject) => {
     socket.on('message', (data) => {
@@ -70,7 +70,7 @@ const heard = (socket: WebSocket, is: (word: ServerMessage) => boolean) =>
     socket.on('error', reject);
   });
 
-test('the page is served under its own host name alone, with a strict content security policy', async () => {
+test('the web UI is served only under its own host name, with a strict content security policy', async () => {
   const { url } = await startUp(1);
   const page = await ask(url, '/');
   expect(page.status).toBe(200);
@@ -98,7 +98,7 @@ test('the page is served under its own host name alone, with a strict content se
   await once(slow.resume(), 'close');
 }, 60_000);
 
-test('connections beyond the limit are closed, and new ones are accepted when others have gone', async () => {
+test('connections over the limit are closed, and new ones are accepted after others disconnect', async () => {
   const { url } = await startUp(9, 1);
   const all = Array.from({ length: 140 }, () => connect(Number(url.port), url.hostname).resume());
   for (const socket of all) socket.on('error', () => {});
@@ -114,7 +114,7 @@ test('connections beyond the limit are closed, and new ones are accepted when ot
     .toBe(200);
 });
 
-test('the stream is refused to pages of other sites and under other host names', async () => {
+test('the WebSocket stream rejects cross-origin requests and unexpected Host headers', async () => {
   const { url } = await startUp(2);
   const refused = async (headers: Record<string, string>) => {
     const [, response] = await once(stream(url, headers), 'unexpected-response');
@@ -130,11 +130,11 @@ test('the stream is refused to pages of other sites and under other host names',
   socket.close();
 });
 
-test('an action needs the token, an existing node, and support by the supervisor', async () => {
+test('an action requires the token, an existing node and a valid process state', async () => {
   const { up, url, token } = await startUp(3);
   const socket = stream(url);
   await heard(socket, ({ kind }) => kind === 'began');
-  await up.until('the node', () => up.lines.some(({ kind }) => kind === 'process'));
+  await up.until('the node to start', () => up.lines.some(({ kind }) => kind === 'process'));
   let tickets = 0;
   const act = async (action: object, by: string) => {
     const ticket = ++tickets;
@@ -145,22 +145,24 @@ test('an action needs the token, an existing node, and support by the supervisor
   const kill = { kind: 'kill', node: 'n1' };
   expect(await act(kill, '')).toContain('token');
   expect(await act(kill, `${token}x`)).toContain('token');
-  expect(await act({ kind: 'kill', node: 'lamps' }, token)).toBe('no node lamps was started here');
+  expect(await act({ kind: 'kill', node: 'lamps' }, token)).toBe(
+    'node lamps is not managed by this process',
+  );
   expect(await act({ kind: 'heal' }, '')).toContain('token');
-  expect(await act({ kind: 'restart', node: 'n1' }, token)).toBe('n1 runs');
+  expect(await act({ kind: 'restart', node: 'n1' }, token)).toBe('n1 is already running');
   expect(await act({ kind: 'stall', node: 'n1', forS: 0.3 }, token)).toBeUndefined();
-  await up.until('its going on', () =>
+  await up.until('the node to resume', () =>
     up.lines.some((line) => line.kind === 'process' && line.standing === 'continued'),
   );
   expect(await act(kill, token)).toBeUndefined();
-  await up.until('its end', () =>
+  await up.until('the node to exit', () =>
     up.lines.some((line) => line.kind === 'process' && line.standing === 'ended'),
   );
-  expect(await act(kill, token)).toBe('n1 does not run');
+  expect(await act(kill, token)).toBe('n1 is not running');
   socket.close();
 });
 
-test('a page that sends invalid, long or too many messages is disconnected, and others are not', async () => {
+test('a client that sends invalid, oversized or too many messages is disconnected without affecting others', async () => {
   const { url } = await startUp(4);
   const good = stream(url);
   await heard(good, ({ kind }) => kind === 'began');
@@ -189,8 +191,8 @@ test('a page that sends invalid, long or too many messages is disconnected, and 
   good.close();
 });
 
-test('a page that does not read is disconnected, and another one receives every line', async () => {
-  const journal = new PageStream(town(1), 'nothing can be done here');
+test('a client that does not read is disconnected, while another client receives every line', async () => {
+  const journal = new PageStream(town(1), 'actions are disabled in this test');
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   const { port } = server.address() as { port: number };
@@ -219,7 +221,7 @@ test('a page that does not read is disconnected, and another one receives every 
   server.close();
 }, 60_000);
 
-test('heartbeats stay on time while pages are connected that do not read', async () => {
+test('heartbeats stay on schedule while connected clients do not read', async () => {
   const { up, url } = await startUp(6, 5);
   const { up: other } = await startUp(8, 3, 'unwatched');
   await up.fact('replica.committed', ({ command }) => command.kind === 'plan.adopt');
@@ -228,7 +230,7 @@ test('heartbeats stay on time while pages are connected that do not read', async
   const [from, otherFrom] = [up.lines.length, other.lines.length];
   const peers = ['n1', 'n2', 'n3', 'n4'];
   await up.until(
-    'enough beats of each',
+    '60 heartbeats from each peer',
     () => {
       const lines = up.lines.slice(from);
       return peers.every((peer) => beatsOf(lines, 'n5', peer).length >= 60);
@@ -243,7 +245,7 @@ test('heartbeats stay on time while pages are connected that do not read', async
     (line) => line.kind === 'fact' && line.event.type === 'membership.left',
   );
   expect(lost).toEqual([]);
-  // They are still connected, and have read no more than the first bytes.
+  // The stalled clients are still connected, and have read only the first few bytes.
   for (const { destroyed, bytesRead } of stalled) {
     expect(destroyed).toBe(false);
     expect(bytesRead).toBeLessThan(100_000);
@@ -251,7 +253,7 @@ test('heartbeats stay on time while pages are connected that do not read', async
   for (const socket of stalled) socket.destroy();
 }, 150_000);
 
-test('the page can call green along a route, and is told when an intersection does not exist', async () => {
+test('a client can request preemption along a route, and gets an error for an unknown intersection', async () => {
   const { up, url, token } = await startUp(7, 3);
   const socket = stream(url);
   await heard(socket, ({ kind }) => kind === 'began');
@@ -265,17 +267,19 @@ test('the page can call green along a route, and is told when an intersection do
   const stop = (intersection: string) => ({ intersection, group: 'NS' });
   expect(await act([stop('x1'), stop('x2')], 1)).toBeUndefined();
   for (const intersection of ['x1', 'x2']) {
-    // The answer may arrive before the journals, which have their own pipes.
+    // The response may arrive before the journal lines, which use separate pipes.
     await up.fact(
       'replica.committed',
       ({ command }) => command.kind === 'preempt.call' && command.intersection === intersection,
     );
   }
-  expect(await act([stop('x9')], 2)).toContain('no intersection x9; the district has x1, x2, x3');
+  expect(await act([stop('x9')], 2)).toContain(
+    'unknown intersection x9; the district has x1, x2, x3',
+  );
   socket.close();
 }, 90_000);
 
-/** Opens a stream and never reads from it. */
+/** Opens a WebSocket stream and never reads from it. */
 const deaf = async (port: number): Promise<Socket> => {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');

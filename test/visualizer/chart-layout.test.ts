@@ -1,6 +1,6 @@
 /**
- * Charts as graphs, and their layout by the engine that the page loads.
- *
+ * Tests the conversion of statecharts to graphs, and their layout by the ELK engine that the web UI
+ * loads.
  * @module-tag long
  */
 import Engine from 'elkjs/lib/elk.bundled.js';
@@ -17,9 +17,9 @@ const within = (node: ElkNode): ElkNode[] =>
   (node.children ?? []).flatMap((child) => [child, ...within(child)]);
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 
-describe('a chart as a graph', () => {
+describe('the graph of a statechart', () => {
   test.each(charts.map((chart) => [chart.name, chart] as const))(
-    '%s has every state as a node, and every transition between states in one edge',
+    '%s has a node for every state, and exactly one edge for every transition between states',
     (_, chart) => {
       const { root, edges } = graphOf(chart, { isFull: true });
       const ids = within(root).map(({ id }) => id);
@@ -37,7 +37,7 @@ describe('a chart as a graph', () => {
     },
   );
 
-  test('lists transitions that stay in a state in its box, and starts those to an inner state at a node inside', () => {
+  test('lists targetless transitions in the state’s box, and starts transitions to a child state at an inner node', () => {
     const { nodes, edges } = graphOf(chartNamed('election'), { isFull: true });
     const face = nodes.get('leader');
     const lines = face?.kind === 'state' ? face.lines.map(({ text }) => text) : [];
@@ -51,7 +51,7 @@ describe('a chart as a graph', () => {
     ]);
   });
 
-  test('is smaller without guards and actions', () => {
+  test('labels edges with only their triggers when details are hidden', () => {
     const { edges } = graphOf(chartNamed('election'), { isFull: false });
     const texts = [...edges.values()].flatMap(({ lines }) => lines);
     expect(new Set(texts.map(({ kind }) => kind))).toEqual(new Set(['trigger']));
@@ -59,7 +59,7 @@ describe('a chart as a graph', () => {
 });
 
 test.each(charts.map((chart) => [chart.name, chart] as const))(
-  'the layout of %s has states inside their parents, and no two boxes overlap',
+  'the layout of %s places states inside their parents, and no two boxes overlap',
   async (_, chart) => {
     const engine = new Engine.default();
     const { root } = graphOf(chart, { isFull: true });
@@ -91,17 +91,17 @@ test.each(charts.map((chart) => [chart.name, chart] as const))(
 type Box = Pick<ElkNode, 'x' | 'y' | 'width' | 'height'>;
 const boxOf = ({ x = 0, y = 0, width = 0, height = 0 }: Box) => ({ x, y, width, height });
 
-describe('the visible part of a chart', () => {
+describe('the viewport of a statechart', () => {
   const pane = { width: 800, height: 600 };
   const nowhere = { x: 0, y: 0, width: 0, height: 0 };
 
-  test('is the whole chart in the middle, if it is readable', () => {
+  test('centres the whole chart if it fits at a readable scale', () => {
     const { x, y, scale } = readable({ width: 400, height: 300 }, pane, nowhere);
     expect(scale).toBe(1.25);
     expect([x, y]).toEqual([150, 112.5]);
   });
 
-  test('is otherwise the part around the active state, at a readable scale and never past the edge', () => {
+  test('shows a large chart around the active state, at a readable scale and within the chart’s edges', () => {
     const chart = { width: 4000, height: 500 };
     const around = { x: 1900, y: 100, width: 200, height: 50 };
     const { x, scale } = readable(chart, pane, around);
@@ -110,14 +110,14 @@ describe('the visible part of a chart', () => {
     expect(fitted(chart, pane).scale).toBeLessThan(scale);
   });
 
-  test('keeps the point under the pointer while it zooms', () => {
+  test('keeps the point under the pointer fixed while zooming', () => {
     const view = zoomed({ x: 10, y: 20, scale: 1 }, { x: 110, y: 220 }, 2);
     expect(view).toEqual({ x: -90, y: -180, scale: 2 });
     expect(panned(view, 5, -5)).toEqual({ x: -85, y: -185, scale: 2 });
   });
 });
 
-test('a line is straight between its bends, which are rounded over at most half of the distance', () => {
+test('an edge is straight between bends, and each bend is rounded over at most half a segment', () => {
   const points = [
     { x: 0, y: 0 },
     { x: 100, y: 0 },

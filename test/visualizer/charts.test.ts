@@ -1,4 +1,7 @@
-/** Charts are read from the machines themselves, and highlighted by the journal. */
+/**
+ * Tests that statecharts are extracted from the machine definitions and highlighted from the
+ * journal.
+ */
 import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
 import { concerns } from '../../machines/node.ts';
@@ -12,7 +15,7 @@ import { chartOf } from '../../visualizer/views/statecharts/read-chart.ts';
 
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 
-/** A machine with everything that a chart can contain. */
+/** A machine that uses every feature that a statechart can show. */
 const everything = setup({
   types: {} as { context: { count: number }; events: { type: 'go' | 'stay' | 'end' } },
   delays: { patience: 1000 },
@@ -46,10 +49,10 @@ const everything = setup({
   },
 });
 
-describe('a chart', () => {
+describe('a statechart', () => {
   const chart = chartOf('everything', everything);
 
-  test('names guards, actions, delays and always transitions as the machine does', () => {
+  test('uses the machine’s names for guards, actions, delays and eventless transitions', () => {
     const told = chart.transitions.map(({ from, to, trigger, guard, actions }) =>
       [from, to ?? '–', trigger, guard ?? '', ...actions].join(' | '),
     );
@@ -62,7 +65,7 @@ describe('a chart', () => {
     expect(told).toHaveLength(6);
   });
 
-  test('has each state inside its parent, and knows the initial states', () => {
+  test('nests each state in its parent, and records the initial states', () => {
     const told = statesIn(chart.root).map(({ path, kind, initial = '' }) => [path, kind, initial]);
     expect(told).toEqual([
       ['', 'compound', 'first'],
@@ -74,7 +77,7 @@ describe('a chart', () => {
       ['both.right', 'atomic', ''],
       ['last', 'final', ''],
     ]);
-    // The transition shows its delay already.
+    // The entry actions omit the timer, because the transition already shows its delay.
     expect(chart.root.states[0]?.entry).toEqual(['greet']);
   });
 
@@ -92,7 +95,7 @@ describe('a chart', () => {
   );
 });
 
-describe('the active states of', () => {
+describe('a state value', () => {
   test.each([
     ['leader', ['', 'leader']],
     [{ follower: 'waiting' }, ['', 'follower', 'follower.waiting']],
@@ -101,7 +104,7 @@ describe('the active states of', () => {
       ['', 'both', 'both.left', 'both.left.idle', 'both.right'],
     ],
     [undefined, []],
-  ])('%j', (value, paths) => {
+  ])('%j is expanded to the paths of its active states', (value, paths) => {
     expect([...activeIn(value)]).toEqual(paths);
   });
 
@@ -110,7 +113,7 @@ describe('the active states of', () => {
     [{ follower: 'waiting' }, 'follower.waiting'],
     [{ both: { left: 'idle', right: {} } }, 'both(left.idle right)'],
     [undefined, ''],
-  ])('%j are written %s', (value, text) => {
+  ])('%j is formatted as %s', (value, text) => {
     expect(valueText(value)).toBe(text);
   });
 });
@@ -152,12 +155,15 @@ describe('the last transition', () => {
     ],
     ['demand', undefined, 'alone', undefined, []],
     ['demand', 'alone', 'alone', undefined, []],
-  ])('of %s from %j to %j after %s', (name, before, after, heard, expected) => {
-    const taken = takenBetween(chartNamed(name), before, after, heard);
-    expect(taken.map(({ from, trigger, to }) => `${from} ${trigger} ${to}`)).toEqual(expected);
-  });
+  ])(
+    'of %s is inferred from state %j, next state %j and event %s',
+    (name, before, after, heard, expected) => {
+      const taken = takenBetween(chartNamed(name), before, after, heard);
+      expect(taken.map(({ from, trigger, to }) => `${from} ${trigger} ${to}`)).toEqual(expected);
+    },
+  );
 
-  test('continues through always transitions, whose states are in no journal', () => {
+  test('includes eventless transitions, whose intermediate states are not in the journal', () => {
     const chart: Chart = {
       name: 'chain',
       root: chartOf('everything', everything).root,
@@ -188,7 +194,7 @@ describe('the last transition', () => {
     expect(steps('last', 'end')).toEqual(['end']);
   });
 
-  test('was caused by the last event before it that the node received and the machine handles', () => {
+  test('is attributed to the latest preceding message that the node received and the machine handles', () => {
     const heard = (node: string, type: string): JournalLine =>
       ({
         t: 1,

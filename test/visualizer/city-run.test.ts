@@ -1,4 +1,7 @@
-/** A city in the page runs the real nodes, and its moments can be shared as links. */
+/**
+ * Tests the in-browser simulation, which runs the real node code and can share any point in time as
+ * a link.
+ */
 import { expect, test } from 'vitest';
 import { town } from '../../simulation/district/town.ts';
 import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
@@ -24,7 +27,7 @@ const played = async (
   return run.take().map((line) => JSON.stringify(line));
 };
 
-test('the same seed, district and actions give the same journal, in whatever steps time advances', async () => {
+test('the same seed, district and actions produce the same journal, regardless of the time step', async () => {
   const done = [
     { atMs: 6_000, deed: { kind: 'kill', node: 'n1' } },
     { atMs: 7_500, deed: { kind: 'weather', lossRatio: 0.1, latencyMsMax: 20 } },
@@ -34,12 +37,12 @@ test('the same seed, district and actions give the same journal, in whatever ste
   expect(await played([...frames, 12_000], done)).toEqual(once);
 });
 
-test('vehicles wait at the lights when traffic begins, so that nobody looks at empty streets', async () => {
+test('the simulation starts with vehicles queued at the signals, so that the streets are not empty', async () => {
   const run = new CityRun(plan);
   await run.run(6_000);
   const [first] = run.take().filter((line) => line.kind === 'traffic');
   expect(first).toMatchObject({ came: expect.any(Number), left: 0 });
-  if (first?.kind !== 'traffic') throw new Error('there is no traffic');
+  if (first?.kind !== 'traffic') throw new Error('the journal has no traffic line');
   expect(first.inside).toBeGreaterThan(15);
   expect(first.queue).toBeGreaterThan(first.inside / 2);
   expect(first.t).toBeLessThanOrEqual(6_000);
@@ -73,7 +76,7 @@ const DEEDS: { [K in ActionKind]: Action } = {
   demand: { kind: 'demand', perHour: 1200 },
 };
 
-test('every action of the page appears in the journal of the city', async () => {
+test('every web UI action appears in the journal of the simulation', async () => {
   const run = new CityRun(plan);
   await run.run(8_000);
   for (const kind of Object.keys(actionTable) as ActionKind[]) {
@@ -95,8 +98,8 @@ test('every action of the page appears in the journal of the city', async () => 
   expect(run.violation).toBeUndefined();
 });
 
-test('an action on a node that does not exist is refused', () => {
-  expect(() => new CityRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('no node n77');
+test('an action on an unknown node is rejected', () => {
+  expect(() => new CityRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('unknown node n77');
 });
 
 test.each(Object.keys(districts).filter((name) => !/\d\d/.test(name)))(

@@ -1,4 +1,7 @@
-/** Event logs of controllers on the page: the sample of the manual, measured as the command does. */
+/**
+ * Tests controller event logs in the web UI. The sample log from the manual must produce the same
+ * measures as `greenwave measures`.
+ */
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
@@ -25,7 +28,7 @@ const openingOf = (source: FileSource): Opening => {
   return found[0] as Opening;
 };
 
-test('shows as many arrivals on green as greenwave measures computes', async () => {
+test('the web UI computes the same arrivals on green as greenwave measures', async () => {
   const source = await openEventLogs([await log(), await detectors()]);
   const history = new History(openingOf(source));
   const fromMs = new Date('2026-05-12T08:15:00').getTime();
@@ -39,7 +42,7 @@ test('shows as many arrivals on green as greenwave measures computes', async () 
   expect(inQuarter.filter(({ isOnGreen }) => isOnGreen).length / 81).toBeCloseTo(0.877, 3);
 });
 
-test('names each cabinet and phase, and needs no detectors', async () => {
+test('an event log without a detector table still lists each cabinet and phase', async () => {
   const source = await openEventLogs([await log()]);
   const [cabinet] = openingOf(source).streets.intersections;
   expect(cabinet).toMatchObject({ id: '12' });
@@ -48,8 +51,8 @@ test('names each cabinet and phase, and needs no detectors', async () => {
 });
 
 test.each([
-  ['is no log', 'hello', /TimeStamp/],
-  ['has no events', 'TimeStamp,DeviceId,EventId,Parameter\n', /no events/],
-])('says why a file cannot be shown that %s', async (_, text, why) => {
+  ['is not an event log', 'hello', /TimeStamp/],
+  ['has no events', 'TimeStamp,DeviceId,EventId,Parameter\n', /no events found/],
+])('a file that %s is rejected with a reason', async (_, text, why) => {
   await expect(openEventLogs([new File([text], 'x.csv')])).rejects.toThrow(why);
 });

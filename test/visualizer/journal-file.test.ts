@@ -1,5 +1,6 @@
 /**
- * A saved journal is read as it was, and an invalid file is rejected with the number of its line.
+ * Tests that a saved journal is read back unchanged, and that an invalid file is rejected with a
+ * line number.
  */
 import { expect, test } from 'vitest';
 import { town } from '../../simulation/district/town.ts';
@@ -11,7 +12,7 @@ import { simulateJournal } from './simulated-journal.ts';
 
 const story = await simulateJournal(3, 5_000);
 
-test('a saved journal shows the same', () => {
+test('a saved journal produces the same views as the original', () => {
   const history = new History(story.opening, { linesMax: 300, segmentLines: 50 });
   history.append(story.lines);
   const read = new History(readJournal(journalText(history.opening()), 'saved'));
@@ -21,7 +22,7 @@ test('a saved journal shows the same', () => {
   }
 });
 
-test('the saved journal of a city contains the contents of its messages', async () => {
+test('the saved journal of a simulation includes the message contents', async () => {
   const run = new CityRun({ seed: 3, district: town(3) });
   await run.run(5_000);
   const lines = run.take();
@@ -36,7 +37,7 @@ test('the saved journal of a city contains the contents of its messages', async 
   }
 });
 
-test('a journal that a program printed shows the streets of its log', () => {
+test('a journal printed by the CLI gets its streets from the replicated log', () => {
   const text = story.lines.map((line) => JSON.stringify(line)).join('\n');
   const district = new History(readJournal(text, 'printed')).at(5_000);
   expect(district.streets.intersections.map(({ id }) => id).sort()).toEqual(['x1', 'x2', 'x3']);
@@ -44,15 +45,15 @@ test('a journal that a program printed shows the streets of its log', () => {
 });
 
 test.each([
-  ['{"t":1,"node":"a","kind":"error","message":"m"}\nrubbish', 'line 2 is not JSON'],
-  ['{"t":1}', 'line 1 is no line of a journal'],
-  ['null', 'line 1 is no line of a journal'],
-  ['\n\n', 'it holds no line'],
+  ['{"t":1,"node":"a","kind":"error","message":"m"}\nrubbish', 'line 2 is not valid JSON'],
+  ['{"t":1}', 'line 1 is not a journal line'],
+  ['null', 'line 1 is not a journal line'],
+  ['\n\n', 'the journal is empty'],
 ])('%j is rejected: %s', (text, why) => {
   expect(() => readJournal(text, 'file')).toThrow(why);
 });
 
-test('a journal is read in the encoding of the shell that saved it, and up to where it was cut off', () => {
+test('a journal can be UTF-8 or UTF-16, and a truncated last line is ignored', () => {
   const lines = ['ä', 'b'].map((message) => ({ t: 1, node: 'a', kind: 'error', message }));
   const text = lines.map((line) => `${JSON.stringify(line)}\r\n`).join('');
   const utf8 = Buffer.from(text);

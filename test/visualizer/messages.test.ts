@@ -1,7 +1,4 @@
-/**
- * What the messages view shows of the journals of simulated cities: who received what, and what was
- * lost.
- */
+/** Tests how the messages view derives deliveries and losses from the journal of a simulation. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
@@ -19,7 +16,9 @@ const story = await simulateJournal(4, UNTIL_MS, (city) => {
   city.at(12_000, () => city.partition([['n3'], ['n1', 'n4']]));
 });
 
-/** The messages that were sent between two instants, as they are known at the end. */
+/**
+ * Returns the messages sent between `fromMs` and `toMs`, with their delivery status at `untilMs`.
+ */
 const read = ({
   fromMs,
   toMs,
@@ -46,7 +45,7 @@ test('each message appears once, with all its receivers', () => {
   expect(all.reduce((sum, { taken }) => sum + taken.length, 0)).toBe(heard);
 });
 
-test('a message is the same when its receivers’ lines arrive before its sender’s', () => {
+test('a message is reconstructed identically if its receivers’ lines precede its sender’s line', () => {
   const hearersFirst = story.lines.toSorted((a, b) => rankOf(a) - rankOf(b));
   const district = viewAt(story, 0);
   const told = exchangesOf({ district, lines: hearersFirst, untilMs: UNTIL_MS, wants: () => true });
@@ -58,7 +57,7 @@ test('a message is the same when its receivers’ lines arrive before its sender
   }
 });
 
-test('without faults every running node receives what is sent to all', () => {
+test('without faults, every running node receives every multicast message', () => {
   const calm = toAll(read({ fromMs: 4_000, toMs: 6_500 }));
   expect(calm.length).toBeGreaterThan(20);
   for (const { from, taken, missed } of calm) {
@@ -66,7 +65,7 @@ test('without faults every running node receives what is sent to all', () => {
   }
 });
 
-test('lost messages are missing at their receivers, and duplicated ones are marked as repeated', () => {
+test('lost messages are marked as missed, and duplicates are marked as repeated', () => {
   const stormy = toAll(read({ fromMs: 7_000, toMs: 8_900, untilMs: 9_900 }));
   const missed = stormy.filter((exchange) => exchange.missed.length > 0);
   expect(missed.length).toBeGreaterThan(stormy.length * 0.4);
@@ -81,7 +80,7 @@ test('lost messages are missing at their receivers, and duplicated ones are mark
   }
 });
 
-test('dead nodes miss no messages, and nothing crosses a partition', () => {
+test('dead nodes are not listed as missing a message, and no message crosses a partition', () => {
   const parted = toAll(read({ fromMs: 12_000, toMs: 12_800, untilMs: UNTIL_MS }));
   for (const { from, missed, isOver } of parted) {
     expect({ from, missed, isOver }).toEqual({
@@ -92,7 +91,7 @@ test('dead nodes miss no messages, and nothing crosses a partition', () => {
   }
 });
 
-test('a message that was just sent may still arrive', () => {
+test('a recently sent message is not yet considered lost', () => {
   const last = read({ fromMs: 12_000, toMs: 12_400 });
   expect(last.length).toBeGreaterThan(2);
   expect(last.filter(({ isOver }) => isOver)).toEqual([]);
@@ -109,7 +108,7 @@ test('an observer’s journal shows the messages that it received', () => {
   expect(countsOf(lines).get('detector.beat')).toBeGreaterThan(10);
 });
 
-test('hidden types are not shown, but counted', () => {
+test('messages of hidden types are counted but not shown', () => {
   const lines = story.lines;
   const district = viewAt(story, -1);
   const wants = (type: string) => type.startsWith('election.');
@@ -119,7 +118,7 @@ test('hidden types are not shown, but counted', () => {
   expect(countsOf(lines).get('election.claim')).toBe(said.length);
 });
 
-test('later events stand lower: receivers below senders, and answers below requests', () => {
+test('later events are drawn lower: receivers below senders, and responses below requests', () => {
   const { said, heard, instants } = rowsOf(all);
   for (const { key, from, cause, taken } of all) {
     const y = said.get(key) ?? Number.NaN;
@@ -136,7 +135,7 @@ const electedLine = ({ lines }: SimulatedJournal) =>
     (line) => line.kind === 'fact' && line.event.type === 'election.elected' && line.cause,
   );
 
-test('everything from the first pre-vote to the leader’s first order is one causal chain', () => {
+test('the pre-votes, votes and result of an election form one causal chain', () => {
   const elected = electedLine(story);
   const vote = elected && 'cause' in elected ? (elected.cause ?? '') : '';
   const effects = effectsOf(story.lines);
@@ -149,7 +148,7 @@ test('everything from the first pre-vote to the leader’s first order is one ca
   expect(cameOf(vote, story.lines)).toContain(elected);
 });
 
-test('a journal of an earlier version, without message ids, can be opened', () => {
+test('a journal from an earlier version without message ids can be opened', () => {
   const lines = story.lines.map((line) => {
     const { id: _, ...rest } = line as JournalLine & { id?: string };
     return rest as JournalLine;

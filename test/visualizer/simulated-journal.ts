@@ -1,4 +1,4 @@
-/** Journals of simulated cities, for tests of the journal model and the views. */
+/** Generates simulation journals for tests of the journal model and the views. */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type City, createCity } from '../../simulation/district/city.ts';
@@ -12,7 +12,10 @@ export interface SimulatedJournal {
   readonly opening: Opening;
 }
 
-/** Runs a city of so many nodes; `plot` schedules faults before it starts. */
+/**
+ * Simulates a district with the given number of nodes. `scheduleFaults` is called before time
+ * advances.
+ */
 export const simulateJournal = async (
   nodes: number,
   untilMs: number,
@@ -27,7 +30,7 @@ export const simulateJournal = async (
   return { city, lines, opening: { name, streets: { intersections, links } } };
 };
 
-/** The view at an instant, computed from the first line on, without keyframes. */
+/** Computes the view at a given time by applying all lines from the start, without keyframes. */
 export const viewAt = ({ opening, lines }: SimulatedJournal, untilMs: number): DistrictView => {
   const district = emptyView(opening.name, opening.streets);
   for (const line of lines) if (line.t <= untilMs) applyLine(district, line);

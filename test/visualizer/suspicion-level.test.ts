@@ -1,4 +1,4 @@
-/** The suspicion level φ in the table of nodes. */
+/** Tests the suspicion level φ shown in the node table. */
 import { expect, test } from 'vitest';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';

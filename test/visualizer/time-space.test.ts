@@ -1,7 +1,6 @@
 /**
- * Corridors, strips and green bands: tables of small cases, and a simulated city that follows its
- * plan.
- *
+ * Tests corridors, signal timing strips and green bands, with table-driven cases and with a
+ * simulation that follows its plan.
  * @module-tag long
  */
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -43,12 +42,12 @@ const pairsOf = (some: readonly Span[]) => some.map(({ fromMs, toMs }) => [fromM
 describe('a green band', () => {
   const rows: [string, { greens: Span[]; travelMs: number }[], [number, number][]][] = [
     [
-      'of one intersection is its green',
+      'of a single intersection equals its green',
       [{ greens: spans([5e3, 9e3]), travelMs: 0 }],
       [[5e3, 9e3]],
     ],
     [
-      'is as wide as both greens where the second begins when the first vehicle arrives',
+      'spans the whole green if the second green starts when the first vehicle arrives',
       [
         { greens: spans([0, 20e3]), travelMs: 0 },
         { greens: spans([23e3, 43e3]), travelMs: 23e3 },
@@ -56,7 +55,7 @@ describe('a green band', () => {
       [[0, 20e3]],
     ],
     [
-      'is cut by a green that begins late and by one that ends early',
+      'is narrowed by a green that starts late and by a green that ends early',
       [
         { greens: spans([0, 20e3]), travelMs: 0 },
         { greens: spans([15e3, 40e3]), travelMs: 10e3 },
@@ -65,7 +64,7 @@ describe('a green band', () => {
       [[5e3, 18e3]],
     ],
     [
-      'is two where a red stands in between',
+      'is split in two by an intervening red',
       [
         { greens: spans([0, 30e3]), travelMs: 0 },
         { greens: spans([0, 20e3], [25e3, 60e3]), travelMs: 10e3 },
@@ -76,7 +75,7 @@ describe('a green band', () => {
       ],
     ],
     [
-      'is none where the greens miss each other',
+      'is empty if the greens do not overlap',
       [
         { greens: spans([0, 10e3]), travelMs: 0 },
         { greens: spans([0, 20e3]), travelMs: 20e3 },
@@ -84,20 +83,20 @@ describe('a green band', () => {
       [],
     ],
     [
-      'is none where it is too narrow for a vehicle',
+      'is empty if it is too narrow for a vehicle',
       [
         { greens: spans([0, 10e3]), travelMs: 0 },
         { greens: spans([0, 20.9e3]), travelMs: 20e3 },
       ],
       [],
     ],
-    ['is none where an intersection is never green', [{ greens: [], travelMs: 0 }], []],
+    ['is empty if an intersection is never green', [{ greens: [], travelMs: 0 }], []],
   ];
   test.each(rows)('%s', (_, passages, bands) => {
     expect(pairsOf(bandsOf(passages))).toEqual(bands);
   });
 
-  test('that does not lead through all intersections ends at the last common one', () => {
+  test('that does not pass through all intersections ends at the last one that it reaches', () => {
     const passages = [
       { greens: spans([0, 20e3]), travelMs: 0 },
       { greens: spans([10e3, 30e3]), travelMs: 10e3 },
@@ -132,7 +131,7 @@ describe('a signal timing strip', () => {
       one.lamp,
     ]);
 
-  test('of a plan begins at the offset and ends with amber and red clearance', () => {
+  test('for a plan starts at the offset and ends with amber and red clearance', () => {
     expect(strip(['NS'], 0, { fromMs: 0, toMs: 70e3 })).toEqual([
       [0, 10, 'red'],
       [10, 31, 'green'],
@@ -146,7 +145,7 @@ describe('a signal timing strip', () => {
     ]);
   });
 
-  test('of a plan is in the cluster’s time', () => {
+  test('for a plan is aligned to cluster time', () => {
     expect(strip(['NS'], 4000, { fromMs: 0, toMs: 30e3 })).toEqual([
       [0, 6, 'red'],
       [6, 27, 'green'],
@@ -154,7 +153,7 @@ describe('a signal timing strip', () => {
     ]);
   });
 
-  test('of several groups shows the lamp that lets most traffic through', () => {
+  test('for several signal groups shows the most permissive lamp', () => {
     expect(strip(['NS', 'EW'], 0, { fromMs: 10e3, toMs: 70e3 })).toEqual([
       [10, 31, 'green'],
       [31, 34, 'amber'],
@@ -165,13 +164,13 @@ describe('a signal timing strip', () => {
     ]);
   });
 
-  test('is empty when the intersection is not in the plan', () => {
+  test('is empty if the intersection is not in the plan', () => {
     const other = intersections[0] as Intersection;
     const span = { fromMs: 0, toMs: 60e3 };
     expect(plannedStrip(other, ['NS'], { plan, aheadMs: 0 }, span)).toEqual([]);
   });
 
-  test('of the past shows what the lamps reported, joined where nothing changed for the group', () => {
+  test('for recorded lamps merges consecutive reports in which the signal group did not change', () => {
     const lamps = (NS: Lamp, EW: Lamp) => ({ NS, EW });
     const changes = [
       { atMs: 0, lamps: undefined },
@@ -196,7 +195,7 @@ describe('a signal timing strip', () => {
 describe('corridors', () => {
   const idsOf = ({ stops }: Corridor) => stops.map(({ intersection }) => intersection.id).join(' ');
 
-  test('of a grid are its streets, each once, from west to east and from south to north', () => {
+  test('in a grid are its streets, each listed once, from west to east and from south to north', () => {
     const { intersections, links } = town(9);
     const found = corridorsOf({ intersections, links });
     expect(found.map(idsOf).sort()).toEqual([
@@ -215,7 +214,7 @@ describe('corridors', () => {
     expect(groupsOf(column?.ways[0])).toEqual(['NS', 'NS', 'NS']);
   });
 
-  test('of a one-way street have one direction, and end at a sharp bend', () => {
+  test('on a one-way street have one direction, and end at a sharp bend', () => {
     const at = (id: string, x: number, y: number): Intersection => ({
       ...(town(1).intersections[0] as Intersection),
       id,
@@ -229,13 +228,13 @@ describe('corridors', () => {
     expect(found[0]?.ways.map(({ name }) => name)).toEqual(['westbound']);
   });
 
-  test('do not exist without links', () => {
+  test('are not found in a district without links', () => {
     const { intersections } = town(4);
     expect(corridorsOf({ intersections, links: [] })).toEqual([]);
   });
 });
 
-test('a lamp is as long in the diagram as it was, though its host’s clock was corrected', () => {
+test('lamp durations in the diagram are not distorted by a correction of the host clock', () => {
   const line = (t: number, nowMs: number, main: Lamp): JournalLine => {
     return { t, nowMs, node: 'n1', kind: 'lamps', intersection: 'j', lamps: { main } };
   };
@@ -261,10 +260,10 @@ test('a lamp is as long in the diagram as it was, though its host’s clock was 
   ]);
 });
 
-describe('the shipped arterial', () => {
+describe('the bundled arterial district', () => {
   /**
-   * By then the plan of the district file has been in force for a while, and has not been replaced
-   * yet.
+   * A time at which the plan from the district file has been active for a while and has not yet
+   * been replaced.
    */
   const FILED_MS = 330_000;
   let scene: Scene;
@@ -286,14 +285,14 @@ describe('the shipped arterial', () => {
     return sceneOf({ corridor, changes, district, nowMs, lastMs: history.lastMs, cycles: 3 });
   };
 
-  test('is one corridor, whose through groups are those of the straight lanes', () => {
+  test('forms one corridor, whose through groups are the signal groups of the straight lanes', () => {
     const [up, down] = corridor.ways.map(({ stops }) => stops.map(({ groups }) => groups.join()));
     expect(up).toEqual(['W-s', 'W-sr', 'W-sr', 'W-s', 'W-sr', 'W-s']);
     expect(down).toEqual(['E-s', 'E-sr', 'E-s', 'E-sr', 'E-s', 'E-s']);
     expect(corridor.stops.at(-1)?.distanceM).toBe(1900);
   });
 
-  test('has the eastbound band of its plan, and shows it', () => {
+  test('achieves the eastbound green band of its plan', () => {
     const [up] = scene.ways;
     const plan = scene.schedule?.plan as Plan;
     expect(up && plannedBand(up.way, plan).stops).toBe(6);
@@ -303,7 +302,7 @@ describe('the shipped arterial', () => {
     expect(up?.bands.filter(({ isWhole }) => isWhole).length).toBeGreaterThan(2);
   });
 
-  test('has nodes that report the same cluster time, in which the plan is defined', () => {
+  test('has nodes that agree on cluster time, which is the time base of the plan', () => {
     const { nodes, plan } = history.at(FILED_MS);
     const aheads = [...nodes.values()].map(({ groupAheadMs }) => groupAheadMs ?? Number.NaN);
     expect(aheads).toHaveLength(6);
@@ -312,7 +311,7 @@ describe('the shipped arterial', () => {
     expect(plan?.sinceMs).toBeLessThan(10_000);
   });
 
-  test('shows in every group what the plan asks for, lamp by lamp', () => {
+  test('shows the planned lamp sequence for every signal group', () => {
     const span = { fromMs: 220_000, toMs: FILED_MS };
     const changes = new LampRecording().read(history, span);
     const schedule = scene.schedule as Timetable;
@@ -333,7 +332,7 @@ describe('the shipped arterial', () => {
     }
   });
 
-  test('gives the same diagram when it is read step by step as when it is read at once', () => {
+  test('produces the same diagram whether the journal is read incrementally or all at once', () => {
     const recording = new LampRecording();
     for (const nowMs of [300_000, 300_200, 311_000, 360_000]) look(nowMs, recording);
     for (const nowMs of [420_000, 250_000, 250_100]) {
@@ -341,7 +340,7 @@ describe('the shipped arterial', () => {
     }
   });
 
-  test('is read up to the end of the journal, and further when more lines arrive', () => {
+  test('is read to the end of the journal, and reading continues when more lines arrive', () => {
     const opening = history.opening();
     const { lines = [] } = opening;
     const arriving = new History({ ...opening, lines: lines.slice(0, lines.length >> 1) });

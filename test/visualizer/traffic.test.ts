@@ -1,4 +1,6 @@
-/** Traffic in the journal model: where vehicles are, and where they came from. */
+/**
+ * Tests traffic in the journal model: the positions of vehicles and the lanes that they came from.
+ */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { History } from '../../visualizer/model/history.ts';
@@ -37,11 +39,11 @@ const seen = (...lines: JournalLine[]): TrafficView => {
   for (const line of lines) {
     if (line.kind === 'roads' || line.kind === 'traffic') district = applyTraffic(district, line);
   }
-  if (!district) throw new Error('no traffic');
+  if (!district) throw new Error('no traffic lines were given');
   return district;
 };
 
-describe('between two reports', () => {
+describe('between two traffic reports', () => {
   const district = seen(
     roads,
     told(1000, [1, 0, 500, 2, 1, 900, 3, 1, 800]),
@@ -49,22 +51,22 @@ describe('between two reports', () => {
   );
   const at = (ms: number) => driversAt(district, ms);
 
-  test('a vehicle that drives is between its two positions', () => {
+  test('a moving vehicle is interpolated between its two positions', () => {
     expect(at(2500)[0]).toEqual({ lane: 0, from: undefined, m: 55, stands: false });
     expect(at(9000)[0]?.m).toBe(60);
   });
 
-  test('a vehicle that passes a stop line is before it, then behind it, and keeps the lane that it came from', () => {
+  test('a vehicle that crosses a stop line moves to the next lane and records its previous lane', () => {
     expect(at(2250)[1]).toEqual({ lane: 1, from: undefined, m: 93.5, stands: false });
     expect(at(3000)[1]).toEqual({ lane: 2, from: 1, m: 4, stands: false });
   });
 
-  test('a standing vehicle is marked, and a new one has no position before', () => {
+  test('a stopped vehicle is marked, and a new vehicle is interpolated from the start of its lane', () => {
     expect(at(2500)[2]).toEqual({ lane: 1, from: undefined, m: 80, stands: true });
     expect(at(2500)[3]?.m).toBe(5);
   });
 
-  test('the lane that a vehicle came from is known while it is at the beginning of its road', () => {
+  test('a vehicle’s previous lane is retained only while it is near the start of its road', () => {
     const later = applyTraffic(district, told(3000, [2, 2, 200]) as never);
     expect(later?.cameFrom).toEqual({ 2: 1 });
     const last = later && applyTraffic(later, told(4000, [2, 2, 400]) as never);
@@ -72,7 +74,7 @@ describe('between two reports', () => {
   });
 });
 
-describe('in a simulated city', () => {
+describe('in a simulation', () => {
   let run: CityRun;
   let history: History;
   beforeAll(async () => {
@@ -82,7 +84,7 @@ describe('in a simulated city', () => {
     history.append(run.take());
   }, 120_000);
 
-  test('vehicles drive, stand and leave, and the demand can be increased', async () => {
+  test('vehicles enter and leave the network, and demand can be increased', async () => {
     const { traffic } = history.at(150_000);
     expect(traffic?.figures?.left).toBeGreaterThan(20);
     expect(driversAt(traffic as TrafficView, 150_000).length).toBe(traffic?.figures?.inside);
@@ -93,7 +95,7 @@ describe('in a simulated city', () => {
     expect(history.at(156_000).traffic?.figures?.perHour).toBe(perHour);
   });
 
-  test('each direction of a corridor has lines of vehicles, which drive along it and wait at red', () => {
+  test('each direction of a corridor has trajectories of vehicles that move along it and stop at red', () => {
     const district = history.at(150_000);
     const [corridor] = corridorsOf(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');
@@ -118,7 +120,7 @@ describe('in a simulated city', () => {
     });
   });
 
-  test('reading second by second gives the same lines as reading at once', () => {
+  test('reading incrementally produces the same trajectories as reading all at once', () => {
     const district = history.at(150_000);
     const [corridor] = corridorsOf(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');

@@ -1,14 +1,20 @@
-/** What one district tells of its traffic reaches the planner of a node in the next one. */
+/**
+ * Tests that the traffic forecasts of one district reach the planner of a node in the neighbouring
+ * district.
+ */
 import { expect, test } from 'vitest';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
 import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
 import { JoinedDistricts } from '../../../tools/bench/city/joined-districts.ts';
 
-/** The signal groups at a4 for the street from a3, which is in the other district. */
+/** The signal groups at a4 that serve the street from a3, which belongs to the other district. */
 const ENDS = ['W-s', 'W-l'];
 const areEnds = (groups: readonly string[] = []) => groups.some((group) => ENDS.includes(group));
 
-/** Whether the node at a4 now plans a green that it would not plan without the other district. */
+/**
+ * True if the node at a4 plans a green that it would not plan without the other district's
+ * forecast.
+ */
 const plansByIt = (districts: JoinedDistricts): boolean => {
   const context = districts.nodeAt('a4').stateOf('phases')?.context as Phases | undefined;
   const { intersection, now, expected, walks = [] } = context ?? {};
@@ -22,7 +28,7 @@ const plansByIt = (districts: JoinedDistricts): boolean => {
   return areEnds(told?.green) && !areEnds(untold?.green);
 };
 
-test('a node plans a green for vehicles that only the other district has seen', async () => {
+test('a node plans a green for vehicles that only the neighbouring district has detected', async () => {
   const districts = new JoinedDistricts({ seed: 1, perHour: 400, isTold: true });
   let isPlanned = false;
   for (let second = 0; second < 900 && !isPlanned; second += 1) {

@@ -1,6 +1,6 @@
 /**
- * When a district adopts the plan of a corridor, and when it does not: two gateways hear each other,
- * and what they adopt is in force at once.
+ * Tests when a district adopts a corridor plan. Two gateways exchange messages directly, and an
+ * adopted plan takes effect immediately.
  */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
@@ -21,7 +21,7 @@ const LOOK_MS = 10_000;
 const MINUTE_MS = 60_000;
 const clock = { minute: 480, days: { today: ['mon'], yesterday: ['sun'] } };
 
-/** A district without nodes: its log takes every plan. */
+/** Creates a district without nodes, in which every adopted plan is committed immediately. */
 const districtOf = (filed: DistrictOnStreet) => {
   const members = filed.intersections.map((intersection) => ({
     node: intersection.node ?? '',
@@ -67,7 +67,7 @@ const pairOf = (filed = streetOf(['east', 'west'])) => {
     const now = { type: 'corridor.look', atMs, boundMs: 20, aheadMs, ...clock } as const;
     district.gateway.send({ ...now, state: district.state() });
   };
-  /** Lets time pass. Who is not among `there` neither acts nor hears. */
+  /** Advances time. Districts that are not listed in `there` neither send nor receive messages. */
   const pass = (minutes: number, { aheadMs = 5_000, there = districts as District[] } = {}) => {
     for (const untilMs = atMs + minutes * MINUTE_MS; atMs < untilMs; atMs += LOOK_MS) {
       for (const district of there) look(district, aheadMs);
@@ -77,10 +77,10 @@ const pairOf = (filed = streetOf(['east', 'west'])) => {
       }
     }
   };
-  /** Tells both districts a plan from elsewhere, changed from the one that they know. */
+  /** Sends both districts a modified copy of their current plan, as if from a third district. */
   const tell = (change: (plan: CorridorPlan) => CorridorPlan) => {
     const { plan } = east.gateway.getSnapshot().context;
-    if (!plan) throw new Error('no plan is known');
+    if (!plan) throw new Error('the gateway has no plan');
     const part = { cycleS: 60, intersections: [], planned: [], links: [], borders: [] };
     const message = { district: 'north', atMs, part, plan: change(plan) };
     for (const { gateway } of districts) gateway.send({ type: 'corridor.told', atMs, message });
@@ -91,7 +91,7 @@ const pairOf = (filed = streetOf(['east', 'west'])) => {
 const offsetsOf = (plan: Plan | undefined): number[] =>
   plan?.intersections.map(({ offsetS }) => offsetS) ?? [];
 
-test('both districts adopt one cycle, and every split keeps its minimum', () => {
+test('both districts adopt the same cycle length, and every split meets its minimum', () => {
   const { east, west, pass } = pairOf();
   pass(4);
   expect(east.adopted).toHaveLength(1);
@@ -102,7 +102,7 @@ test('both districts adopt one cycle, and every split keeps its minimum', () => 
   }
 });
 
-test('districts may have the same names for intersections that no street over a border joins', () => {
+test('two districts may use the same id for intersections that are not on a border street', () => {
   const [east, west] = streetOf(['east', 'west']) as [DistrictOnStreet, DistrictOnStreet];
   const [first] = east.intersections;
   const last = west.intersections.at(-1);
@@ -119,8 +119,8 @@ test('districts may have the same names for intersections that no street over a 
   expect(offsetsOf(other.west.plan()).sort()).toEqual(offsetsOf(asFiled.west.plan()).sort());
 });
 
-describe('the plan of a corridor', () => {
-  test('follows the cluster’s time when that drifts by more than is worth a correction', () => {
+describe('a corridor plan', () => {
+  test('is adjusted when cluster time drifts by more than the correction threshold', () => {
     const { west, pass } = pairOf();
     pass(4);
     const [first] = west.adopted;
@@ -136,7 +136,7 @@ describe('the plan of a corridor', () => {
     for (const seconds of laterS ?? []) expect(seconds).toBeCloseTo(0.3, 6);
   });
 
-  test('does not replace an operator’s, and comes back when that is given back', () => {
+  test('does not replace an operator’s plan, and is restored when the operator releases that plan', () => {
     const { west, pass } = pairOf();
     pass(4);
     const operators = { ...(west.plan() as Plan), id: 'roadworks' };
@@ -148,12 +148,12 @@ describe('the plan of a corridor', () => {
     expect(west.plan()?.id).toMatch(/^corridor:main\./);
   });
 
-  test('is no longer renewed by a district that is left alone', () => {
+  test('is not renewed by a district that has lost contact with all others', () => {
     const { east, pass } = pairOf();
     pass(4);
     pass(60, { there: [east] });
     const last = east.adopted.at(-1);
-    // What the leader chooses then stays.
+    // The plan that the leader selects afterwards is not replaced.
     const own = { ...(last as Plan), id: 'own.t1.2' };
     east.put(own);
     pass(10, { there: [east] });
@@ -161,10 +161,10 @@ describe('the plan of a corridor', () => {
   });
 
   test.each([
-    ['a later one counts', 1, 0, true],
-    ['an earlier one does not', -1, 0, false],
-    ['one from tomorrow does not', 86_400, 0, false],
-    ['one for a whole day does not', 1, 86_400_000, false],
+    ['is accepted if it has a higher number', 1, 0, true],
+    ['is ignored if it has a lower number', -1, 0, false],
+    ['is ignored if its number is a day in the future', 86_400, 0, false],
+    ['is ignored if it is valid for a whole day', 1, 86_400_000, false],
   ])('%s', (_, laterS, longerMs, isTaken) => {
     const { west, pass, tell } = pairOf();
     pass(4);
@@ -174,7 +174,7 @@ describe('the plan of a corridor', () => {
     expect(known).toBe(isTaken ? number + laterS : number);
   });
 
-  test('is refused if a split is too short, and the district keeps what it has', () => {
+  test('is rejected if a split is too short, and the district keeps its current plan', () => {
     const { west, pass, tell } = pairOf();
     pass(4);
     const before = west.plan();
@@ -193,12 +193,12 @@ describe('the plan of a corridor', () => {
       })),
     }));
     pass(1);
-    expect(west.refused[0]).toContain('less than minimum green');
+    expect(west.refused[0]).toContain('less than the sum of minimum green');
     expect(west.plan()).toBe(before);
   });
 });
 
-test('an intersection beside the corridor keeps its offset against the one on it', () => {
+test('an intersection next to the corridor keeps its offset relative to its neighbour on the corridor', () => {
   const [east, west] = streetOf(['east', 'west']) as [DistrictOnStreet, DistrictOnStreet];
   const [first] = west.intersections;
   const { borders, links } = west;

@@ -1,16 +1,17 @@
 /**
- * Green waves over the borders of districts, with real nodes and lamp drivers in virtual time.
- *
+ * Tests green waves across district borders, with real nodes and lamp drivers in virtual time.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
 import { PLACES, SimulatedStreet } from './simulated-corridor.ts';
 
-/** The least part of the band of one district. */
+/** Minimum acceptable band width, as a fraction of the reference band. */
 const SHARE = 0.95;
 
-/** The widths of the bands that the lamps showed along the street, or along these districts. */
+/**
+ * Measures the green bands that the lamps showed along the whole street, or in the given districts.
+ */
 const bandsOf = (street: SimulatedStreet, districts?: readonly string[]) => {
   const seen = street.seen(districts);
   const { out, back } = measured(
@@ -20,12 +21,12 @@ const bandsOf = (street: SimulatedStreet, districts?: readonly string[]) => {
   return { out, back, bothS: out + back, count: seen.lights.length };
 };
 
-test('twelve intersections in three districts have at least 95 % of the two-way band of one district', async () => {
+test('twelve intersections in three districts achieve at least 95 % of the two-way band of a single district', async () => {
   const whole = new SimulatedStreet(['whole']);
   await whole.run(3);
   const best = bandsOf(whole);
   const cut = new SimulatedStreet(['east', 'middle', 'west']);
-  // Each begins with a plan of its own.
+  // Each district starts with its own plan.
   await cut.run(1);
   const before = bandsOf(cut);
   await cut.run(4);
@@ -38,7 +39,7 @@ test('twelve intersections in three districts have at least 95 % of the two-way 
   expect(cut.refused).toEqual([]);
 });
 
-test('when the district that proposes is killed, the others keep their band, and the next one renews the plan', async () => {
+test('when the proposing district is killed, the others keep their band and the next district renews the plan', async () => {
   const others = ['middle', 'west'];
   const street = new SimulatedStreet(['east', ...others]);
   await street.run(5);
@@ -61,7 +62,7 @@ test('when the district that proposes is killed, the others keep their band, and
   expect(Math.min(bandsOf(street).out, bandsOf(street).back)).toBeGreaterThan(15);
 });
 
-test('without a time of day that is known well enough, each district keeps its own plan', async () => {
+test('each district keeps its own plan if the clock error bound is too large', async () => {
   const street = new SimulatedStreet(['east', 'middle', 'west'], { boundMs: 300 });
   await street.run(4);
   expect(street.adopted).toEqual([]);

@@ -1,4 +1,7 @@
-/** What a district tells its city, from what an observer knows. */
+/**
+ * Tests the summaries, maps and events that a gateway builds from its observer's view of a
+ * district.
+ */
 import { expect, test } from 'vitest';
 import {
   eventOfEntry,
@@ -35,7 +38,7 @@ const known = (state: Partial<State> = {}, more: Partial<Known> = {}): Known => 
 });
 const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs: 500 };
 
-test('a summary names the intersections that do not work as planned, and no others', () => {
+test('a summary lists exactly the intersections that are not in normal operation', () => {
   const all = summaryOf(teller, known());
   expect(all).toMatchObject({ leader: 'n1', nodes: 3, present: 3, intersections: 3, orders: 0 });
   const nowhere = { unserved: [], latched: [], flashing: [], dark: [], preempted: [] };
@@ -64,14 +67,14 @@ test('a summary names the intersections that do not work as planned, and no othe
   for (const one of [all, some]) expect(read(bytesOf(one), checks.summary)).toEqual(one);
 });
 
-test('only what people look for is news', () => {
+test('a new leader counts as a summary change, but a new timestamp or commit index does not', () => {
   const at = (atMs: number, commit: number, leader = 'n1') =>
     newsOf(summaryOf({ ...teller, atMs }, known({}, { commit, leader })));
   expect(at(1_000, 17)).toBe(at(2_000, 18));
   expect(at(1_000, 17)).not.toBe(at(1_000, 17, 'n2'));
 });
 
-test('a map has the places and the streets between them', () => {
+test('a map contains the intersection positions and the links between them', () => {
   const map = mapOf(teller, district);
   expect(map.intersections[1]).toEqual({ id: 'x2', x: 600, y: 0 });
   expect(map.links).toEqual([
@@ -83,7 +86,7 @@ test('a map has the places and the streets between them', () => {
   expect(read(bytesOf(map), checks.map)).toEqual(map);
 });
 
-test('an entry of the log has the same id for every gateway, and a new group new ones', () => {
+test('the event id of a log entry is the same for all gateways, and differs between clusters', () => {
   const of = (gateway: string, group: string) =>
     eventOfEntry(
       { ...teller, gateway },
@@ -96,10 +99,10 @@ test('an entry of the log has the same id for every gateway, and a new group new
   expect(eventOfEntry(teller, { group: 'a', index: 8, command })).toBeUndefined();
 });
 
-test('an alarm is told when it is raised and when it ends, and again if it comes again', () => {
+test('raising, clearing and re-raising an alarm produce three distinct events', () => {
   const raised = eventsOfAlarms(teller, [], [latched]);
   expect(raised).toMatchObject([
-    { kind: 'raised', node: 'n2', text: 'x2 flashes red after a fault' },
+    { kind: 'raised', node: 'n2', text: 'x2 is flashing red after a fault' },
   ]);
   expect(eventsOfAlarms(teller, [latched], [{ ...latched, by: 'somebody' }])).toEqual([]);
   const again = { ...latched, sinceMs: 800 };
@@ -111,7 +114,7 @@ test('an alarm is told when it is raised and when it ends, and again if it comes
   expect(new Set(ids).size).toBe(3);
 });
 
-test('names with dots, stars and other letters are one token of a subject, and differ', () => {
+test('names with dots, wildcards or non-ASCII characters are encoded as distinct subject tokens', () => {
   const names = ['old.town', 'old=2etown', 'old_town', '*', '>', 'Süd', 'a b'];
   const tokens = names.map(tokenOf);
   for (const token of tokens) expect(token).toMatch(/^[A-Za-z0-9_=-]+$/);
@@ -120,7 +123,7 @@ test('names with dots, stars and other letters are one token of a subject, and d
   expect(streamsOf('old.town').past).toBe('greenwave-old=2etown');
 });
 
-test('what is no message is nothing', () => {
+test('a malformed message is decoded as undefined', () => {
   const encode = (text: string) => new TextEncoder().encode(text);
   for (const text of ['', '{', 'null', '{"district":"x"}', '\u0000']) {
     expect(read(encode(text), checks.summary)).toBeUndefined();

@@ -1,4 +1,7 @@
-/** Operators at the centre get every event of a district once, or learn that they missed some. */
+/**
+ * Tests that operators at the control centre receive every event of a district exactly once, or
+ * learn that they missed events.
+ */
 import { expect, test } from 'vitest';
 import { News } from '../../../integrations/nats/news.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
@@ -24,7 +27,7 @@ const entry = (index: number, at = 0): BusEvent => ({
   command: { kind: 'preempt.clear', id: `c${index}` },
 });
 
-test('each event follows the last one that is known, with its age', () => {
+test('returns the events after a given cursor, each with its age', () => {
   const news = new News();
   news.see(entry(1));
   const { last } = news;
@@ -38,7 +41,7 @@ test('each event follows the last one that is known, with its age', () => {
   expect(news.after(later?.last ?? 0, 100)?.events).toEqual([]);
 });
 
-test('what a node repeats is no news, but what it has said last is known', () => {
+test('a repeated node report is not a new event, and the latest report is retained until the node leaves', () => {
   const news = new News();
   news.see(joined('n1'));
   expect(news.see(tell('n1', 's1', 1))).toBe(true);
@@ -48,7 +51,7 @@ test('what a node repeats is no news, but what it has said last is known', () =>
   expect(news.told(['phases.tell'], 12)).toEqual([]);
 });
 
-test('many events come in parts, and whoever asks too late learns that some are lost', () => {
+test('a large backlog is returned in pages, and an out-of-range cursor is reported as lost events', () => {
   const news = new News();
   for (let index = 1; index <= 30_000; index += 1) news.see(entry(index));
   expect(news.after(0, 0)).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
- * An order from the centre counts once, in the district and within the time that its operator has
- * signed. Everything else is refused, with its reason.
+ * Tests that an order from the control centre is accepted only once, and only for the district and
+ * lifetime that the operator signed. Every other order is rejected with a reason.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -51,132 +51,149 @@ const signed = (
   return { ...order, proof: by.signed(orderWord(order)), ...(grant !== undefined && { grant }) };
 };
 
-/** What a new desk says to an order that comes `afterMs` after its number. */
+/**
+ * Returns the reason why a new gateway rejects an order that arrives `afterMs` after its nonce was
+ * issued, or undefined if the order is accepted.
+ */
 const answerTo = (order: (number: string) => SignedOrder, afterMs = 100) => {
   const desk = deskOf(gateway);
   const number = desk.number(1_000) ?? '';
   return desk.refusal(order(number), { nowMs: 1_000 + afterMs, state });
 };
 
-describe('an order from the centre', () => {
-  test('counts once', () => {
+describe('an order from the control centre', () => {
+  test('is accepted only once', () => {
     const desk = deskOf(gateway);
     const order = signed(operator, desk.number(0) ?? '');
     expect(desk.refusal(order, { nowMs: 10, state })).toBeUndefined();
-    expect(desk.refusal(order, { nowMs: 20, state })).toContain('said before');
+    expect(desk.refusal(order, { nowMs: 20, state })).toContain('replayed order');
   });
 
   const refused: [string, ReturnType<typeof answerTo>, string][] = [
-    ['with a number of its own', answerTo(() => signed(operator, 'mine')), 'number is not good'],
+    [
+      'with a nonce that the gateway did not issue',
+      answerTo(() => signed(operator, 'mine')),
+      'unknown nonce',
+    ],
     [
       'for another district',
       answerTo((number) => signed(ring(operators, 'village'), number, { district: 'village' })),
-      'it is for village, and this is town',
+      'the order is addressed to village, but this district is town',
     ],
     [
-      'for another district, which was changed to this one',
+      'signed for another district and readdressed to this one',
       answerTo((number) => ({
         ...signed(ring(operators, 'village'), number, { district: 'village' }),
         district: 'town',
       })),
-      'no operator of town has signed it',
+      'no valid signature from an operator of town',
     ],
     [
-      'after its lifetime',
+      'that arrives after its lifetime',
       answerTo((number) => signed(operator, number), 12_000),
-      'it came after 12 s, and was good for 10 s',
+      'it arrived after 12 s, but its lifetime was 10 s',
     ],
     [
-      'whose lifetime was made longer',
+      'whose lifetime was extended after signing',
       answerTo((number) => ({ ...signed(operator, number), lifetimeMs: 20_000 }), 12_000),
-      'no operator of town has signed it',
+      'no valid signature from an operator of town',
     ],
     [
-      'that was changed',
+      'whose command was modified after signing',
       answerTo((number) => ({
         ...signed(operator, number),
         command: { ...flash, order: 'dark' } as Command,
       })),
-      'no operator of town has signed it',
+      'no valid signature from an operator of town',
     ],
     [
-      'of somebody else’s key',
+      'signed with an unknown key',
       answerTo((number) => signed(ring({ ...operators, operator: newOperatorKey() }), number)),
-      'no operator of town has signed it',
+      'no valid signature from an operator of town',
     ],
-    ['without a signature', answerTo((number) => signed(undefined, number)), 'signed orders only'],
     [
-      'that only nodes give',
+      'without a signature',
+      answerTo((number) => signed(undefined, number)),
+      'accepts only signed orders',
+    ],
+    [
+      'with a command that only nodes may issue',
       answerTo((number) =>
         signed(operator, number, { command: { kind: 'district.dismiss', node: 'n1' } }),
       ),
-      'district.dismiss is nothing that operators order',
+      'district.dismiss is not an operator command',
     ],
   ];
-  test.each(refused)('%s is refused, with the reason', (_, answer, reason) => {
+  test.each(refused)('%s is rejected with a reason', (_, answer, reason) => {
     expect(answer).toContain(reason);
   });
 
-  test('that is refused for its signature leaves the number to whoever has it', () => {
+  test('with an invalid signature does not consume the nonce', () => {
     const desk = deskOf(gateway);
     const number = desk.number(0) ?? '';
     const order = signed(operator, number);
-    expect(desk.refusal({ ...order, lifetimeMs: 1 }, { nowMs: 1, state })).toContain('no operator');
+    expect(desk.refusal({ ...order, lifetimeMs: 1 }, { nowMs: 1, state })).toContain(
+      'no valid signature from an operator',
+    );
     expect(desk.refusal(order, { nowMs: 2, state })).toBeUndefined();
   });
 
   test.each<[Ordered, string | undefined]>([
     [{ kind: 'preempt.call', ...call }, undefined],
     [{ kind: 'preempt.clear', id: 'a1/W' }, undefined],
-    [{ kind: 'preempt.call', ...call, intersection: 'a2' }, 'may order nothing at a2'],
-    [flash, 'order.give is not among what this key may order (preempt)'],
+    [{ kind: 'preempt.call', ...call, intersection: 'a2' }, 'may not issue commands for a2'],
+    [flash, 'this key may not issue order.give (allowed: preempt)'],
     [{ kind: 'alarm.acknowledge', about: 'n1', by: 'ann' }, 'may not acknowledge'],
-  ])('of a key with limits keeps them: %o', (command, reason) => {
+  ])('signed with a restricted key is checked against the restrictions: %o', (command, reason) => {
     const ann = limited({ commands: ['preempt'], intersections: ['a1'] });
     const answer = answerTo((number) => signed(ann, number, { command }));
     if (reason === undefined) expect(answer).toBeUndefined();
     else expect(answer).toContain(reason);
   });
 
-  test('of a key with limits may not end calls elsewhere', () => {
+  test('signed with a restricted key cannot clear a preemption at another intersection', () => {
     const ann = limited({ commands: ['preempt'], intersections: ['a2'] });
     const command: Command = { kind: 'preempt.clear', id: 'a1/W' };
-    expect(answerTo((number) => signed(ann, number, { command }))).toContain('nothing at a1');
+    expect(answerTo((number) => signed(ann, number, { command }))).toContain(
+      'may not issue commands for a1',
+    );
   });
 });
 
 describe('a gateway', () => {
-  test('refuses what its own key may not order, and says whose key it is', () => {
+  test('rejects a command that its own key does not permit, and names its key as the cause', () => {
     const command: Ordered = { kind: 'priority.call', ...call };
     expect(answerTo((number) => signed(operator, number, { command }))).toContain(
-      'the gateway of town has a key that does not suffice: priority.call',
+      'the key of the gateway of town does not permit this command: this key may not issue priority.call',
     );
   });
 
-  test('says what it needs to take orders', () => {
+  test('reports which key or option is missing when it cannot accept orders', () => {
     expect(deskOf(undefined).objection(true)).toContain('--unsigned-orders');
     expect(deskOf(nodes).objection(true)).toContain('greenwave key limit');
     expect(deskOf(gateway).objection(false)).toContain('--key-file');
     expect(deskOf(gateway).objection(true)).toBeUndefined();
   });
 
-  test('without keys takes unsigned orders only if it was told to, and each once', () => {
+  test('without keys accepts unsigned orders only if they are enabled, and each only once', () => {
     const desk = deskOf(undefined, true);
     const order = signed(undefined, desk.number(0) ?? '');
     expect(desk.refusal(order, { nowMs: 1, state })).toBeUndefined();
-    expect(desk.refusal(order, { nowMs: 2, state })).toContain('said before');
+    expect(desk.refusal(order, { nowMs: 2, state })).toContain('replayed order');
     const closed = deskOf(undefined);
     const other = signed(undefined, closed.number(0) ?? '');
-    expect(closed.refusal(other, { nowMs: 1, state })).toContain('anybody could order');
+    expect(closed.refusal(other, { nowMs: 1, state })).toContain(
+      'has no operator key, so its gateway is read-only',
+    );
   });
 
-  test('gives no more numbers than it can remember, until the first are too old', () => {
+  test('stops issuing nonces at the limit, until the oldest nonces expire', () => {
     const desk = deskOf(gateway);
     const given = Array.from({ length: 10_001 }, () => desk.number(0));
     expect(given.filter((number) => number === undefined)).toHaveLength(1);
     expect(desk.number(LIFETIME_MS_MAX)).toBeUndefined();
     expect(desk.number(LIFETIME_MS_MAX + 1)).toBeDefined();
     const old = signed(operator, given[0] ?? '');
-    expect(desk.refusal(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain('not good');
+    expect(desk.refusal(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain('unknown nonce');
   });
 });

@@ -1,4 +1,7 @@
-/** Events reach the server once and in their order, whatever the server does. */
+/**
+ * Tests that events reach the NATS server exactly once and in order, despite message loss and
+ * outages.
+ */
 import { describe, expect, test } from 'vitest';
 import { type Engine, Gateway } from '../../../integrations/nats/gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../../../integrations/nats/messages.ts';
@@ -11,7 +14,10 @@ import { crossroads } from '../../e2e/crossroads.ts';
 const district = withDefaults(crossroads(2, 5007));
 const HOUR_MS = 3_600_000;
 
-/** A server that two gateways share. It loses words and answers, and is away at times. */
+/**
+ * A fake server that two gateways share. It drops requests and acknowledgements at random, and can
+ * be made unavailable.
+ */
 class PlayedEngine implements Engine {
   readonly kept: CityEvent[] = [];
   readonly #ids = new Set<string>();
@@ -59,25 +65,28 @@ const commit = (gateway: Gateway, index: number) =>
     command: { kind: 'preempt.clear', id: `p${index}` },
   } as never);
 
-describe('a gateway and its server', () => {
-  test.each([1, 2, 3, 4, 5])('seed %i: every event is kept once, by two gateways', (seed) => {
-    const clock = new VirtualClock(1_000);
-    const engine = new PlayedEngine(clock, seed);
-    const both = [open(engine, clock, 'one'), open(engine, clock, 'two')];
-    const { next } = random(seed, 'outages');
-    for (let index = 1; index <= 200; index += 1) {
-      engine.isAway = next() < 0.3;
-      for (const one of both) commit(one, index);
-      clock.run(clock.now() + next() * 10_000);
-    }
-    engine.isAway = false;
-    clock.run(clock.now() + HOUR_MS);
-    const ids = engine.kept.map(({ id }) => id);
-    expect(ids).toHaveLength(200);
-    expect(new Set(ids).size).toBe(200);
-  });
+describe('event delivery from a gateway to its server', () => {
+  test.each([1, 2, 3, 4, 5])(
+    'seed %i: every event that two gateways publish is stored exactly once',
+    (seed) => {
+      const clock = new VirtualClock(1_000);
+      const engine = new PlayedEngine(clock, seed);
+      const both = [open(engine, clock, 'one'), open(engine, clock, 'two')];
+      const { next } = random(seed, 'outages');
+      for (let index = 1; index <= 200; index += 1) {
+        engine.isAway = next() < 0.3;
+        for (const one of both) commit(one, index);
+        clock.run(clock.now() + next() * 10_000);
+      }
+      engine.isAway = false;
+      clock.run(clock.now() + HOUR_MS);
+      const ids = engine.kept.map(({ id }) => id);
+      expect(ids).toHaveLength(200);
+      expect(new Set(ids).size).toBe(200);
+    },
+  );
 
-  test('a server that was away for too long is told how much it missed', () => {
+  test('after an outage that overflows the outbox, the number of lost events is reported', () => {
     const clock = new VirtualClock(1_000);
     const engine = new PlayedEngine(clock, 1);
     engine.isAway = true;
@@ -88,11 +97,11 @@ describe('a gateway and its server', () => {
     clock.run(clock.now() + 4 * HOUR_MS);
     const lost = engine.kept.filter(({ kind }) => kind === 'unwatched');
     expect(lost.map(({ text }) => text)).toEqual(['200 events were lost']);
-    expect(engine.kept[0]?.text).toBe('preemption p201 is over');
+    expect(engine.kept[0]?.text).toBe('preemption p201 cleared');
     expect(engine.kept).toHaveLength(WAITING_MAX - 200 + 2);
   });
 
-  test('a gateway that begins says for how long nobody watched', () => {
+  test('a starting gateway reports how long the district was unmonitored', () => {
     const clock = new VirtualClock(1_000);
     const engine = new PlayedEngine(clock, 1);
     const first = open(engine, clock, 'one');
@@ -104,7 +113,7 @@ describe('a gateway and its server', () => {
     open(engine, clock, 'late');
     clock.run(2 * HOUR_MS);
     expect(engine.kept).toMatchObject([
-      { kind: 'unwatched', text: 'no gateway watched the district', atMs: HOUR_MS },
+      { kind: 'unwatched', text: 'no gateway was monitoring the district', atMs: HOUR_MS },
     ]);
     const gapMs = HOUR_MS - (engine.kept[0]?.sinceMs ?? 0);
     expect(gapMs).toBeGreaterThan(HOUR_MS - 81_500);

@@ -1,6 +1,7 @@
 /**
- * Districts of one street in virtual time: each has its own nodes, network and log, and beside it a
- * gateway with a time of day of its own. The gateways meet on a simulated message bus.
+ * Simulates the districts along one street in virtual time. Each district has its own nodes,
+ * network and log, and a gateway with its own wall clock. The gateways communicate over a simulated
+ * message bus.
  */
 import { type Actor, createActor } from 'xstate';
 import { corridorMachine } from '../../../integrations/nats/corridor/corridor.ts';
@@ -17,16 +18,19 @@ import type { Lit, Street } from '../../machines/coordination/exhaustive-bandwid
 
 const SPEED_MPS = 14;
 const LOOK_MS = 10_000;
-/** The time of day when the simulation begins. */
+/** Wall-clock time at the start of the simulation. */
 const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
 
-/** Where the intersections of the street are, and how long its own green is at each. */
+/** Position of each intersection along the street, and its green time for that street. */
 export const PLACES = [
   ...[0, 410, 800, 1250, 1640, 2080].map((atM, k) => ({ atM, greenS: 24 + (k % 3) })),
   ...[2500, 2890, 3330, 3720, 4150, 4560].map((atM, k) => ({ atM, greenS: 25 + (k % 2) })),
 ] as const;
 
-/** The nodes talk less often than usual, which takes less time: nothing here depends on it. */
+/**
+ * Timing with longer message intervals than usual. It speeds up the simulation, and no test depends
+ * on the intervals.
+ */
 const calm = (): Timing => ({
   ...lan(),
   beatMs: 1_600,
@@ -42,7 +46,7 @@ const calm = (): Timing => ({
 
 const nameOf = (place: number) => `x${String(place + 1).padStart(2, '0')}`;
 
-/** A crossroads of the street, which runs from west to east, with longer greens. */
+/** Creates an intersection on the west-east street, with longer greens than the default. */
 const intersectionAt = (place: number): Intersection => {
   const { atM, greenS } = PLACES[place] ?? { atM: 0, greenS: 0 };
   const plain = crossroads(nameOf(place).slice(1), place, PLACES.length);
@@ -77,7 +81,7 @@ export interface DistrictOnStreet extends District {
   readonly borders: readonly Border[];
 }
 
-/** The street, cut into districts of so many intersections each. */
+/** Splits the street into districts of equal size, one for each name. */
 export const streetOf = (names: readonly string[]): DistrictOnStreet[] => {
   const size = PLACES.length / names.length;
   return names.map((name, k) => {
@@ -102,7 +106,10 @@ interface Member {
   readonly filed: DistrictOnStreet;
   readonly city: City;
   readonly gateway: Actor<typeof corridorMachine>;
-  /** By how much the gateway’s time of day is wrong, and what it knows of that. */
+  /**
+   * The actual error of the gateway's wall clock. `boundMs` is the error bound that the gateway
+   * reports.
+   */
   readonly wrongMs: number;
   boundMs: number | null;
   isGone: boolean;
@@ -115,11 +122,14 @@ interface Green {
 
 export class SimulatedStreet {
   readonly members: readonly Member[];
-  /** The greens of the street at each intersection, in virtual time. */
+  /** The green intervals of the street at each intersection, in virtual time. */
   readonly #greens = new Map<string, Green[]>();
   #nowMs = 0;
   readonly #messages: Uint8Array[] = [];
-  /** How often plans of the corridor were given to the log of a district. */
+  /**
+   * One entry, with district name and plan id, for each corridor plan that a gateway proposed to
+   * its district.
+   */
   readonly adopted: string[] = [];
   readonly refused: string[] = [];
 
@@ -155,7 +165,7 @@ export class SimulatedStreet {
 
   member(name: string): Member {
     const found = this.members.find(({ filed }) => filed.name === name);
-    if (!found) throw new Error(`no district ${name}`);
+    if (!found) throw new Error(`unknown district ${name}`);
     return found;
   }
 
@@ -163,14 +173,14 @@ export class SimulatedStreet {
     return this.#replicaOf(this.member(name))?.state.plan;
   }
 
-  /** Ends all nodes of a district at once, and its gateway. */
+  /** Kills all nodes of a district and its gateway at the same time. */
   kill(name: string): void {
     const member = this.member(name);
     for (const node of member.city.running()) member.city.kill(node, { silent: true });
     member.isGone = true;
   }
 
-  /** Starts them again on their disks. */
+  /** Restarts the nodes of a district with their persisted state, and resumes its gateway. */
   restart(name: string): void {
     const member = this.member(name);
     member.city.start();
@@ -190,7 +200,7 @@ export class SimulatedStreet {
     }
   }
 
-  /** The street as its lamps showed it last. */
+  /** Returns the street with the last completed green that each intersection showed. */
   seen(names: readonly string[] = this.members.map(({ filed }) => filed.name)): Street {
     const cycleS = this.planOf(names[0] ?? '')?.cycleS ?? Number.NaN;
     const places = names.flatMap((name) => this.member(name).filed.intersections);
@@ -240,7 +250,7 @@ export class SimulatedStreet {
   #deliver(): void {
     for (const bytes of this.#messages.splice(0)) {
       const message = read(bytes, corridorCheck);
-      if (!message) throw new Error('a message that no district accepts');
+      if (!message) throw new Error('a gateway sent an invalid corridor message');
       for (const { gateway, wrongMs, isGone } of this.members) {
         const atMs = BEGIN_MS + this.#nowMs + wrongMs;
         if (!isGone) gateway.send({ type: 'corridor.told', atMs, message });

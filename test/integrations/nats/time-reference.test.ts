@@ -1,4 +1,7 @@
-/** What `chronyc -c tracking` prints, and what it is worth for a corridor. */
+/**
+ * Tests how the clock error bound for corridors is derived from the output of `chronyc -c
+ * tracking`.
+ */
 import { describe, expect, test } from 'vitest';
 import {
   boundOfChrony,
@@ -25,18 +28,18 @@ const line = (fields: Readonly<Record<number, string>> = {}) =>
     .map((field, place) => fields[place] ?? field)
     .join(',');
 
-test('the bound is the offset, the root dispersion and half the root delay', () => {
+test('the error bound is the sum of the offset, the root dispersion and half the root delay', () => {
   expect(boundOfChrony(`${line()}\n`)).toBeCloseTo(20, 6);
 });
 
-describe('there is no bound', () => {
+describe('the error bound is unknown', () => {
   test.each([
-    ['a clock that is not synchronised', line({ 13: 'Not synchronised' })],
-    ['a clock that follows itself', line({ 0: '7F7F0101', 1: '' })],
-    ['a line that is cut off', line().slice(0, 60)],
-    ['a line without numbers', line({ 10: 'unknown' })],
+    ['an unsynchronised clock', line({ 13: 'Not synchronised' })],
+    ['a clock that uses its local reference', line({ 0: '7F7F0101', 1: '' })],
+    ['a truncated line', line().slice(0, 60)],
+    ['a line with a non-numeric field', line({ 10: 'unknown' })],
     ['an error message', '506 Cannot talk to daemon'],
-    ['nothing', ''],
+    ['empty output', ''],
   ])('for %s', (_, output) => {
     expect(boundOfChrony(output)).toBeNull();
   });
@@ -47,6 +50,6 @@ test.each([
   [250, true],
   [251, false],
   [null, false],
-])('a time of day with a bound of %s ms is good enough: %s', (boundMs, isGood) => {
+])('a clock with an error bound of %s ms is accurate enough: %s', (boundMs, isGood) => {
   expect(isGoodReference(boundMs)).toBe(isGood);
 });

@@ -1,6 +1,6 @@
 /**
- * Checks messages by the official JSON Schemas of RSMP, where these are beside the project. They refer
- * to each other by file names, which are replaced by what the files say.
+ * Validates messages against the official RSMP JSON Schemas, if these are available next to the
+ * repository. The schemas reference each other by file name, so each `$ref` is inlined.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -20,7 +20,10 @@ const partAt = (file: string, pointer: string): unknown => {
   return steps.reduce<unknown>((part, step) => (part as Json)[step], whole);
 };
 
-/** Patterns are written for Ruby. One of them uses a group again, which others cannot express. */
+/**
+ * Converts a pattern from Ruby syntax. A pattern with a subexpression call (`\g<…>`) is dropped,
+ * because JavaScript cannot express it.
+ */
 const patternOf = (pattern: unknown): { readonly pattern?: string } =>
   typeof pattern === 'string' && !pattern.includes('\\g<')
     ? { pattern: pattern.replaceAll('\\-', '-').replace('(?-mix:', '(?:') }
@@ -47,7 +50,10 @@ const checks = hasOfficialSchemas
     })
   : [];
 
-/** What the official schemas say against a message; empty where they are not there. */
+/**
+ * Returns the validation errors of a message. The result is empty if the official schemas are not
+ * available.
+ */
 export const officialErrors = (message: unknown): string[] =>
   checks.flatMap((check) => {
     if (check.Check(message)) return [];

@@ -1,4 +1,7 @@
-/** A site and its supervisor in virtual time. Every message of both is checked by the official schemas. */
+/**
+ * Runs an RSMP site against a scripted supervisor in virtual time. Messages in both directions are
+ * validated against the official schemas.
+ */
 import { expect } from 'vitest';
 import { Site, type SiteOptions } from '../../../integrations/rsmp/session/site.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
@@ -17,9 +20,9 @@ export class PlayedSite {
   readonly equipment: Sample = sampleEquipment(this.clock.now);
   readonly site: Site;
   readonly notes: string[] = [];
-  /** Why the site closed the connection. */
+  /** The reason that the site gave for closing the connection. */
   closed: string | undefined;
-  /** Whether the supervisor acknowledges what it gets. */
+  /** True if the supervisor acknowledges the messages that it receives. */
   isAttentive = true;
   #told: Told[] = [];
   #count = 0;
@@ -54,14 +57,14 @@ export class PlayedSite {
     }
   }
 
-  /** What the site has told since the last call, without its acknowledgements. */
+  /** Returns the messages that the site has sent since the last call, except acknowledgements. */
   told(): Told[] {
     const told = this.#told;
     this.#told = [];
     return told.filter(({ type }) => type !== 'MessageAck');
   }
 
-  /** Sends a message to the site. Returns its id. */
+  /** Sends a message to the site and returns the message id. */
   say(message: Told, isOfficial = true): string {
     const mId = this.newId();
     const whole = { mType: 'rSMsg', ...('oMId' in message ? {} : { mId }), ...message };
@@ -72,7 +75,7 @@ export class PlayedSite {
     return mId;
   }
 
-  /** Lets time pass, and lets promises settle. */
+  /** Advances virtual time and lets pending promises settle. */
   async pass(ms: number): Promise<void> {
     const untilMs = this.clock.now() + ms;
     while (this.clock.now() < untilMs) {
@@ -91,7 +94,7 @@ export class PlayedSite {
     };
   }
 
-  /** Connects, up to the exchange of messages. */
+  /** Opens the connection and completes the version and watchdog handshake. */
   async connect(): Promise<void> {
     this.site.opened();
     await this.pass(LOOK_MS);

@@ -1,4 +1,7 @@
-/** An intersection for tests: two groups, a detector, a push button, and commands that only count. */
+/**
+ * A stub intersection for tests, with two signal groups, a detector and a push button. Commands are
+ * recorded but not executed.
+ */
 import type { Controller } from '../../../integrations/rsmp/exchange-list/controller.ts';
 import type {
   Command,
@@ -58,7 +61,7 @@ export interface Sample extends Equipment {
   present: Partial<Controller>;
   standing: RaisedAlarm[];
   readonly given: Command[];
-  /** What the district says to the next command. */
+  /** Produces the district's response to a command. */
   answer: () => Promise<void>;
 }
 

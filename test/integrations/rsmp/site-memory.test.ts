@@ -1,4 +1,4 @@
-/** A site goes on after its process was started again. */
+/** Tests that an RSMP site restores its alarms and buffered messages after a process restart. */
 import { expect, test } from 'vitest';
 import {
   type SiteMemory,
@@ -24,7 +24,7 @@ const alarmsTold = (played: PlayedSite) =>
     return type === 'Alarm' ? [`${aS} ${ack}`] : [];
   });
 
-/** The memory as a file keeps it. */
+/** Returns the site's memory after a JSON round trip, as it would be read from a file. */
 const kept = (played: PlayedSite): SiteMemory => {
   const memory = JSON.parse(JSON.stringify(played.site.memory())) as SiteMemory;
   expect(schemaCheck(siteMemorySchema).errors(memory)).toEqual([]);
@@ -41,7 +41,7 @@ const before = async () => {
   return played;
 };
 
-test('an alarm that still stands is no new one, though the district tells it late', async () => {
+test('an alarm that is still active after a restart is not raised again, even if the district reports it late', async () => {
   const next = new PlayedSite({ memory: kept(await before()) });
   await next.connect();
   expect(alarmsTold(next)).toEqual(['Active Acknowledged']);
@@ -54,7 +54,7 @@ test('an alarm that still stands is no new one, though the district tells it lat
   expect(alarmsTold(next)).toEqual(['inActive Acknowledged']);
 });
 
-test('an alarm that ended meanwhile is ended', async () => {
+test('an alarm that cleared during the restart is reported as inactive', async () => {
   const next = new PlayedSite({ memory: kept(await before()) });
   await next.connect();
   next.told();
@@ -62,7 +62,7 @@ test('an alarm that ended meanwhile is ended', async () => {
   expect(alarmsTold(next)).toEqual(['inActive Acknowledged']);
 });
 
-test('what was missed before is told after it, once', async () => {
+test('messages buffered before a restart are sent exactly once after it', async () => {
   const played = await before();
   played.site.closed();
   const { changes } = played.site;
@@ -75,7 +75,7 @@ test('what was missed before is told after it, once', async () => {
   expect(kept(next).missed).toEqual([]);
 });
 
-test('nothing new to remember while nothing happens', async () => {
+test('the persisted state does not change while the site is idle', async () => {
   const played = await before();
   played.equipment.standing = [{ ...alarm, isAcknowledged: true }];
   await played.pass(100);

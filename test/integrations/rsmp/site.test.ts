@@ -1,4 +1,4 @@
-/** A site towards its supervisor, in virtual time. */
+/** Tests the protocol between an RSMP site and its supervisor, in virtual time. */
 import { expect, test } from 'vitest';
 import { alarms } from '../../../integrations/rsmp/exchange-list/alarms.ts';
 import { commands } from '../../../integrations/rsmp/exchange-list/commands.ts';
@@ -9,7 +9,9 @@ import { PlayedSite, type Told } from './played-site.ts';
 import { names } from './sample-equipment.ts';
 
 if (!hasOfficialSchemas) {
-  console.log('left out: the official schemas of ../shared/field/rsmp, which are absent');
+  console.log(
+    'skipping validation against the official RSMP schemas: ../shared/field/rsmp does not exist',
+  );
 }
 
 const MAIN = names.site;
@@ -33,7 +35,7 @@ const flash = (code = 'right'): Told => ({
   }).map(([n, v]) => ({ cCI: 'M0001', n, cO: 'setValue', v })),
 });
 
-test.runIf(hasOfficialSchemas)('the official schemas find what is wrong', () => {
+test.runIf(hasOfficialSchemas)('the official schemas reject invalid messages', () => {
   const message = { mType: 'rSMsg', type: 'Watchdog', mId: 'x', wTs: 'now' };
   expect(officialErrors(message)).not.toEqual([]);
   const sS = [{ sCI: 'S0014', n: 'status', s: 'one', q: 'recent' }];
@@ -41,11 +43,11 @@ test.runIf(hasOfficialSchemas)('the official schemas find what is wrong', () => 
   expect(officialErrors({ ...status, mId: new PlayedSite().newId() })).not.toEqual([]);
 });
 
-test('versions, watchdogs and the state are told in this order', () => {
+test('the handshake sends Version, Watchdog and AggregatedStatus in that order', () => {
   const played = new PlayedSite();
   played.site.opened();
   expect(typesOf(played.told())).toEqual(['Version']);
-  // Whoever skips the versions is not answered.
+  // A request that arrives before the version exchange gets no response.
   played.say({ type: 'StatusRequest', cId: MAIN, sS: [{ sCI: 'S0001', n: 'stage' }] });
   expect(played.told()).toEqual([]);
   played.say(played.version());
@@ -58,7 +60,7 @@ test.each([
   ['core', { RSMP: [{ vers: '9.9' }] }, /RSMP versions \[9\.9\] requested/],
   ['list', { SXL: '1.1' }, /SXL version 1\.1 requested, but only 1\.2\.1 supported/],
   ['site', { siteId: [{ sId: 'other' }] }, /Site id other requested/],
-])('a supervisor with another %s is refused, with the reason', (_, wrong, reason) => {
+])('a supervisor with a mismatched %s is rejected with a reason', (_, wrong, reason) => {
   const played = new PlayedSite();
   played.site.opened();
   played.told();
@@ -69,7 +71,7 @@ test.each([
   expect(played.closed).toMatch(reason);
 });
 
-test('every status of the list is answered as the list wants it', async () => {
+test('every status in the SXL is returned in the format that the SXL specifies', async () => {
   const played = await connected();
   for (const [code, { of, values, until }] of Object.entries(statuses)) {
     if (until !== undefined) continue;
@@ -81,7 +83,7 @@ test('every status of the list is answered as the list wants it', async () => {
   }
 });
 
-test('a status that nobody knows is unknown, and that of a strange component undefined', async () => {
+test('an unavailable status has quality unknown, and a status of an unknown component has quality undefined', async () => {
   const played = await connected();
   played.equipment.present = { groups: [] };
   const sS = [{ sCI: 'S0025', n: 'ToGConfidence' }];
@@ -95,7 +97,7 @@ test('a status that nobody knows is unknown, and that of a strange component und
   ]);
 });
 
-test('a subscription tells changes at once, and else its interval', async () => {
+test('a subscription sends an update on every change, and otherwise at its interval', async () => {
   const played = await connected();
   const item = { sCI: 'S0001', n: 'stage' };
   const subscribe = (uRt: string, sOc: boolean) =>
@@ -107,7 +109,7 @@ test('a subscription tells changes at once, and else its interval', async () => 
   played.equipment.present = { stage: 2 };
   await played.pass(100);
   expect(played.told()).toMatchObject([{ sS: [{ ...item, s: '2' }] }]);
-  // The change has begun the interval anew.
+  // The change has restarted the interval.
   await played.pass(4_800);
   expect(played.told()).toEqual([]);
   await played.pass(200);
@@ -120,7 +122,7 @@ test('a subscription tells changes at once, and else its interval', async () => 
   expect(played.told()).toEqual([]);
 });
 
-test('traffic data is told at whole intervals of the clock', async () => {
+test('traffic data updates are aligned to interval boundaries of the clock', async () => {
   const played = await connected();
   await played.pass(20_000);
   played.told();
@@ -133,7 +135,7 @@ test('traffic data is told at whole intervals of the clock', async () => {
   expect(updates).toMatchObject([{ sTs: '2026-12-24T12:01:00.000Z', sS: [{ s: '3' }] }]);
 });
 
-test('a supervisor that acknowledges nothing is left, and one without watchdogs is not', async () => {
+test('the site disconnects if acknowledgements stop, but not if only watchdogs stop', async () => {
   const played = await connected();
   await played.pass(300_000);
   expect(typesOf(played.told())).toEqual(Array(5).fill('Watchdog'));
@@ -145,7 +147,7 @@ test('a supervisor that acknowledges nothing is left, and one without watchdogs 
   expect(played.closed).toMatch(/did not acknowledge in time/);
 });
 
-test('a command is answered when the district has agreed', async () => {
+test('the response to a command is sent after the district has committed it', async () => {
   const played = await connected();
   played.say(flash());
   await played.pass(100);
@@ -159,7 +161,7 @@ test('a command is answered when the district has agreed', async () => {
   });
 });
 
-test('a refusal of the district reaches the supervisor, also a late one', async () => {
+test('a rejection by the district is forwarded to the supervisor, even if it arrives late', async () => {
   const played = await connected();
   played.equipment.answer = () => Promise.reject(new Error('no majority'));
   played.say(flash());
@@ -176,7 +178,7 @@ test('a refusal of the district reaches the supervisor, also a late one', async 
   ]);
 });
 
-test('wrong commands are refused before the district hears of them', async () => {
+test('invalid commands are rejected before they reach the district', async () => {
   const played = await connected();
   const reasonFor = async (message: Told): Promise<unknown> => {
     played.say(message, false);
@@ -189,15 +191,17 @@ test('wrong commands are refused before the district hears of them', async () =>
     return { ...flash(), arg: rest.map((one) => (one.n === n ? { ...one, v } : one)) };
   };
   expect(await reasonFor(flash('wrong'))).toEqual(['Incorrect security code']);
-  expect(await reasonFor(change('status', undefined))).toEqual(['M0001 lacks its argument status']);
+  expect(await reasonFor(change('status', undefined))).toEqual([
+    'M0001 requires the argument status',
+  ]);
   expect(await reasonFor(change('timeout', '1441'))).toEqual([
-    'timeout of M0001 must be a whole number from 0 to 1440',
+    'Argument timeout of M0001 must be an integer from 0 to 1440',
   ]);
   expect(await reasonFor({ ...flash(), cId: 'group 1' })).toEqual(['Unknown command M0001']);
   expect(played.equipment.given).toEqual([]);
 });
 
-test('a flood of commands does not reach the district', async () => {
+test('commands are rate limited before they reach the district', async () => {
   const played = await connected();
   for (let k = 0; k < 1_000; k += 1) played.say(flash(), false);
   await played.pass(100);
@@ -208,7 +212,7 @@ test('a flood of commands does not reach the district', async () => {
   expect(played.equipment.given).toHaveLength(31);
 });
 
-test('alarms are raised, acknowledged, suspended, resumed and ended', async () => {
+test('alarms can be raised, acknowledged, suspended, resumed and cleared', async () => {
   const played = await connected();
   const component = { kind: 'detector', number: 1 } as const;
   const alarm = { component, code: 'A0302', details: { type: 'loop' }, isAcknowledged: false };
@@ -242,7 +246,7 @@ test('alarms are raised, acknowledged, suspended, resumed and ended', async () =
   expect(states()).toEqual(['Issue inActive Acknowledged notSuspended']);
 });
 
-test('what happened while nobody listened is told afterwards, once', async () => {
+test('changes that occur while disconnected are sent once after reconnecting', async () => {
   const played = await connected({ kept: new Set(['S0014']) });
   const sS = [
     { sCI: 'S0014', n: 'status', uRt: '0', sOc: true },
@@ -267,7 +271,7 @@ test('what happened while nobody listened is told afterwards, once', async () =>
   ]);
 });
 
-test('every command and alarm of the list is served, or refused with a reason', () => {
+test('every status, command and alarm in the SXL documents how it is supported or why it is not', () => {
   for (const row of Object.values({ ...commands, ...alarms, ...statuses })) {
     expect(row.how).toMatch(/\.$/);
   }

@@ -1,6 +1,7 @@
 /**
- * The tests that were generated from the statecharts are those that would be generated now. To renew
- * them: UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts
+ * Checks that the tests generated from the RSMP statecharts are up to date. To regenerate them,
+ * run:
+ * UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,17 +37,20 @@ const suites: Readonly<
   alarm: { machine: alarmMachine, domain: { starts: { 'an alarm': undefined } } },
 };
 
-test.each(Object.entries(suites))('those of the %s are complete and up to date', (name, suite) => {
-  const { suite: made, coverage } = generatePaths(name, suite.machine, suite.domain);
-  const source = sourceOf(made, {
-    machine: name,
-    exported: `${name}Machine`,
-    from: `../../../integrations/rsmp/session/${name}.ts`,
-    library: '../../../simulation/test-generator/table.ts',
-    by: 'UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts',
-  });
-  const file = join(ROOT, 'test', 'generated', 'rsmp', `${name}.test.ts`);
-  if (process.env['UPDATE_SUITES']) writeFileSync(file, source);
-  expect(coverage.uncovered).toEqual([]);
-  expect(readFileSync(file, 'utf8')).toBe(source);
-});
+test.each(Object.entries(suites))(
+  'the generated tests of the %s machine are complete and up to date',
+  (name, suite) => {
+    const { suite: made, coverage } = generatePaths(name, suite.machine, suite.domain);
+    const source = sourceOf(made, {
+      machine: name,
+      exported: `${name}Machine`,
+      from: `../../../integrations/rsmp/session/${name}.ts`,
+      library: '../../../simulation/test-generator/table.ts',
+      by: 'UPDATE_SUITES=1 npx vitest run test/integrations/rsmp/suites.test.ts',
+    });
+    const file = join(ROOT, 'test', 'generated', 'rsmp', `${name}.test.ts`);
+    if (process.env['UPDATE_SUITES']) writeFileSync(file, source);
+    expect(coverage.uncovered).toEqual([]);
+    expect(readFileSync(file, 'utf8')).toBe(source);
+  },
+);

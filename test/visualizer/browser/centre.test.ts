@@ -1,4 +1,7 @@
-/** The page of the centre in a real browser, with a small city that tells all through a real server. */
+/**
+ * Tests the web UI of the control centre in a real browser, with a small simulated city that
+ * reports through a real NATS server.
+ */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
@@ -15,7 +18,7 @@ const INTERSECTIONS = 42;
 
 const stage = new Stage();
 const bench = new Bench();
-const isThere = hasNats('the page of a centre');
+const isThere = hasNats('the web UI of the control centre');
 let server: NatsServer;
 let connection: NatsConnection;
 let city: SimulatedCity;
@@ -29,8 +32,8 @@ beforeAll(async () => {
   connection = await connect({ servers: server.url });
   const options = ['--nats', server.url, '--json', '--page-port', '0', '--keep', '20'];
   const centre = bench.start('centre', ...options);
-  url = await centre.until('the page', () => /http:[\d/.:]+/.exec(centre.stdout)?.[0]);
-  await centre.until('the server', () => centre.stdout.includes('connected to'));
+  url = await centre.until('the web UI URL', () => /http:[\d/.:]+/.exec(centre.stdout)?.[0]);
+  await centre.until('the NATS connection', () => centre.stdout.includes('connected to'));
   city = new SimulatedCity(connection, DISTRICTS, INTERSECTIONS);
   city.start();
 }, 90_000);
@@ -43,7 +46,7 @@ afterAll(async () => {
 });
 
 test.skipIf(!isThere)(
-  'the page shows all districts, the worst first, and by keys alone one of them with its events',
+  'the web UI lists all districts, worst condition first, and the keyboard opens a district with its events',
   async () => {
     const { page, troubles } = await open(stage.browser, url);
     await page.getByText(`${DISTRICTS} districts`).waitFor();
@@ -55,9 +58,9 @@ test.skipIf(!isThere)(
     await page.keyboard.press('n');
     const panel = page.locator('[data-shown=district-3]');
     await panel.getByRole('heading', { name: 'district-3' }).waitFor();
-    // Whoever listens goes on reading there.
+    // Focus moves to the heading, so that a screen reader continues from there.
     await page.waitForFunction(() => document.activeElement?.textContent === 'district-3');
-    await panel.getByText('x2 flashes red after a fault').waitFor();
+    await panel.getByText('x2 is flashing red after a fault').waitFor();
     await panel.locator('[data-kind=agreed]').first().waitFor();
     await page.keyboard.press('Escape');
     await rows.first().waitFor();
@@ -67,7 +70,7 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'what a district writes stays text',
+  'HTML in a district’s messages is displayed as plain text',
   async () => {
     const { page, troubles } = await open(stage.browser, url);
     const district = '<b>old.town';
@@ -91,14 +94,14 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'a click on the map opens the district that is there',
+  'clicking the map opens the district under the pointer',
   async () => {
     const { page, troubles } = await open(stage.browser, url);
     await page
       .locator('[data-district]')
       .nth(DISTRICTS - 1)
       .waitFor();
-    // Seven of one size stand in three rows, and the fifth is in the middle.
+    // Seven districts of equal size are laid out in three rows, with the fifth in the centre.
     await page.locator('canvas').click();
     await page.locator('[data-shown=district-5]').waitFor();
     expect(troubles).toEqual([]);
@@ -107,7 +110,7 @@ test.skipIf(!isThere)(
 );
 
 test.skipIf(!isThere)(
-  'the map shows another plan of a district although nothing else changes',
+  'the map is redrawn when only the plan of a district changes',
   async () => {
     const { page, troubles } = await open(stage.browser, url);
     const district = 'harbour';

@@ -1,12 +1,15 @@
-/** Helpers for tests of the page in a real Chromium. */
+/** Helpers for testing the web UI in a real Chromium browser. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
 import { launch, type Site, serveStatic } from '../../../tools/bench/browser.ts';
 
-/** Generous, because test machines are busy and every wait ends as soon as its condition holds. */
+/**
+ * Default timeout for waits. It is generous because test machines are busy, and a wait ends as soon
+ * as its condition holds.
+ */
 export const WAIT_MS = 40_000;
 
-/** A browser for all tests of a file, and the page as a static site. */
+/** Provides one browser for all tests in a file, and serves the web UI as a static site. */
 export class Stage {
   #browser: Browser | undefined;
   #site: Site | undefined;
@@ -22,20 +25,20 @@ export class Stage {
   }
 
   get browser(): Browser {
-    if (!this.#browser) throw new Error('no test has begun');
+    if (!this.#browser) throw new Error('the browser is only available while tests run');
     return this.#browser;
   }
 
-  /** The address of the static site. */
+  /** The URL of the static site. */
   get url(): string {
-    if (!this.#site) throw new Error('no test has begun');
+    if (!this.#site) throw new Error('the static site is only available while tests run');
     return this.#site.url;
   }
 }
 
 export interface Opened {
   readonly page: Page;
-  /** All errors of the page. */
+  /** All uncaught exceptions and console errors of the page. */
   readonly troubles: string[];
 }
 
@@ -52,7 +55,7 @@ export const open = async (browser: Browser, url: string): Promise<Opened> => {
   return { page, troubles };
 };
 
-/** The leader that the page shows, as soon as it is another than `not`. */
+/** Waits until the web UI shows a leader other than `not`, and returns its id. */
 export const leaderShown = async (page: Page, not = ''): Promise<string> => {
   const shown = await page.waitForFunction((former) => {
     const leader = document.querySelector('[data-leader]')?.getAttribute('data-leader') ?? '';
@@ -61,17 +64,17 @@ export const leaderShown = async (page: Page, not = ''): Promise<string> => {
   return String(await shown.jsonValue());
 };
 
-/** Pauses, so that the list stands still, and clicks on a note. */
+/** Pauses playback so that the history list stops moving, then clicks the given entry. */
 export const rewindTo = async (page: Page, note: string): Promise<void> => {
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   await page.getByRole('button', { name: note }).click();
 };
 
-/** Waits until a state of the shown chart is active. */
+/** Waits until the given state is active in the displayed statechart. */
 export const lit = (page: Page, state: string): Promise<void> =>
   page.locator(`.chart [data-state="${state}"][data-active=true]`).waitFor();
 
-/** Chooses a message in the sequence diagram. */
+/** Selects a message in the sequence diagram. */
 export const choose = async (page: Page, key: string): Promise<void> => {
   const said = page.locator(`[data-key="${key}"] .said`);
   await said.scrollIntoViewIfNeeded();
@@ -79,6 +82,6 @@ export const choose = async (page: Page, key: string): Promise<void> => {
   await page.locator(`[data-message="${key}"]`).waitFor();
 };
 
-/** The text alternative of the map: a line for each intersection. */
+/** Returns the text alternative of the map, with one line per intersection. */
 export const intersectionsShown = (page: Page): Promise<string[]> =>
   page.locator('[data-intersection]').allInnerTexts();

@@ -9,7 +9,7 @@ const stage = new Stage();
 
 test('the web UI elects a leader without violating a policy that forbids eval', async () => {
   const reports: string[] = [];
-  // Adds the policy to the static site, and receives the browser's violation reports.
+  // This proxy adds the policy to the static site and receives the browser's violation reports.
   const proxy = createServer((request, response) => {
     if (request.url === '/report') {
       request.on('data', (data) => reports.push(String(data))).on('end', () => response.end());

@@ -1,4 +1,4 @@
-/** The page with a live district of real processes. */
+/** Tests the web UI against a live district of real processes. */
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from '../../e2e/crossroads.ts';
@@ -12,11 +12,11 @@ beforeEach(() => {
 });
 afterEach(() => bench.clear());
 
-/** Starts `greenwave up` with its page, whose address is printed on standard error. */
+/** Starts `greenwave up` with the web UI, and reads the URL from standard error. */
 const startUp = async (nodes: number, place: number): Promise<{ up: Process; url: string }> => {
   const file = bench.file('crossroads.json', crossroads(nodes, discoveryPort(place)));
   const up = bench.start('up', file, '--json', '--page-port', '0');
-  const url = await up.until('the page', () => /The page: (\S+)/.exec(up.stderr)?.[1]);
+  const url = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
   return { up, url };
 };
 
@@ -26,11 +26,11 @@ const kill = async (page: Page, node: string) => {
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
 };
 
-test('the page shows five intersections and one leader, kills it, shows the next one, and rewinds to the former', async () => {
+test('the web UI shows five intersections and one leader, kills it, shows the new leader, and rewinds to the old one', async () => {
   const { up, url } = await startUp(5, 13);
   const { page, troubles } = await open(stage.browser, url);
   const former = await leaderShown(page);
-  // Not all are green at the same time, but each has lamps, and some are green.
+  // Wait until every intersection reports its lamps and at least one shows green.
   await page.waitForFunction(() => {
     const texts = [...document.querySelectorAll('[data-intersection]')].map(
       (one) => one.textContent ?? '',
@@ -45,18 +45,18 @@ test('the page shows five intersections and one leader, kills it, shows the next
 
   await kill(page, former);
   const next = await leaderShown(page, former);
-  const ended = await up.until('the end of the leader', () =>
+  const ended = await up.until('the leader to exit', () =>
     up.lines.find((line) => line.kind === 'process' && line.standing === 'ended'),
   );
-  expect(ended).toMatchObject({ node: former, how: 'was ended by SIGKILL' });
+  expect(ended).toMatchObject({ node: former, how: 'was terminated by SIGKILL' });
 
-  await rewindTo(page, `${former} leads in term`);
+  await rewindTo(page, `${former} elected leader in term`);
   expect(await leaderShown(page, next)).toBe(former);
   await page.keyboard.press('l');
   expect(await leaderShown(page, former)).toBe(next);
 
-  await page.getByRole('button', { name: 'Restart' }).click();
-  await up.until('its next life', () =>
+  await page.getByRole('button', { name: 'Restart', exact: true }).click();
+  await up.until('the node to restart', () =>
     up.lines.some(
       (line) => line.kind === 'process' && line.standing === 'started' && line.t > ended.t,
     ),
@@ -65,7 +65,7 @@ test('the page shows five intersections and one leader, kills it, shows the next
   expect(troubles).toEqual([]);
 }, 180_000);
 
-test('charts of a live district show the active state, and messages their contents and effects', async () => {
+test('for a live district, statecharts show the active state and messages show their contents and effects', async () => {
   const { url } = await startUp(5, 11);
   const { page, troubles } = await open(stage.browser, url);
   const leader = await leaderShown(page);
@@ -79,23 +79,24 @@ test('charts of a live district show the active state, and messages their conten
   await lit(page, 'leader');
 
   await page.getByRole('tab', { name: 'Messages' }).click();
-  // It may have been sent this very moment, so at least one node must have received it.
-  const entry = page.locator('[data-type="replica.prepare"]', { hasText: 'received by' }).last();
+  // Select a message that at least one node has received, because the newest may still be in
+  // transit.
+  const entry = page.locator('[data-type="replica.prepare"]', { hasText: '; received by' }).last();
   await entry.waitFor({ state: 'attached' });
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  // To all at once, or to each peer separately when it is long.
+  // The message is multicast, or sent to each peer separately if it is large.
   expect(await entry.textContent()).toMatch(
     new RegExp(`from ${leader} \\(the leader\\) to (all|several); received by`),
   );
   await choose(page, (await entry.getAttribute('data-exchange')) ?? '');
-  const details = page.getByRole('complementary', { name: 'The chosen message' });
+  const details = page.getByRole('complementary', { name: 'Selected message' });
   await details.locator('pre', { hasText: '"term"' }).waitFor();
   await details.getByText('sends replica.ack to').first().click();
   await details.getByText(`replica.prepare from ${leader}`).waitFor();
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('the page calls green along a route, and the lamps follow', async () => {
+test('the web UI requests preemption along a route, and the intersections are preempted', async () => {
   const { url } = await startUp(3, 10);
   const { page, troubles } = await open(stage.browser, url);
   await leaderShown(page);
@@ -103,17 +104,17 @@ test('the page calls green along a route, and the lamps follow', async () => {
   for (const node of ['n1', 'n2']) {
     await page.getByRole('button', { name: node, exact: true }).click();
     await page.getByRole('combobox', { name: 'Signal group' }).selectOption('EW');
-    await page.getByRole('button', { name: 'Add to a route' }).click();
+    await page.getByRole('button', { name: 'Add to route' }).click();
   }
-  await page.getByRole('button', { name: 'Call the route' }).click();
-  await page.getByText('Green is called for x1 EW, then x2 EW.').waitFor();
+  await page.getByRole('button', { name: 'Preempt route' }).click();
+  await page.getByText('Preemption requested for x1 EW, then x2 EW.').waitFor();
   for (const node of ['n1', 'n2']) {
     await page.locator(`tr[data-node=${node}]`).getByText('preempted').waitFor();
   }
   expect(troubles).toEqual([]);
 }, 120_000);
 
-/** Waits until the table shows, for each node, how many running peers it has in view. */
+/** Waits until the node table shows the expected membership view size for each node. */
 const untilViews = async (page: Page, views: Record<string, string>): Promise<void> => {
   for (const [node, view] of Object.entries(views)) {
     await page.locator(`tr[data-node=${node}]`).getByText(view, { exact: true }).waitFor();
@@ -126,7 +127,10 @@ const leaders = (page: Page): Promise<string[]> =>
 
 const BETWEEN_SECOND_AND_THIRD = 0.41;
 const BESIDE_ALL = 0.03;
-/** Draws a vertical line across the map of five intersections, at this part of its width. */
+/**
+ * Draws a vertical partition line across the map of five intersections, at the given fraction of
+ * the map's width.
+ */
 const part = async (page: Page, at: number): Promise<void> => {
   await page.keyboard.press('1');
   const map = page.locator('.map canvas');
@@ -134,14 +138,14 @@ const part = async (page: Page, at: number): Promise<void> => {
   await page.keyboard.press('x');
   await page.getByText('Draw a line across the streets').waitFor();
   const { x, y, width, height } = (await map.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
-  // Below the traffic panel, which lies on the map.
+  // Start below the traffic panel, which overlays the map.
   await page.mouse.move(x + width * at, y + height * 0.3);
   await page.mouse.down();
   await page.mouse.move(x + width * at, y + height - 20, { steps: 4 });
   await page.mouse.up();
 };
 
-test('a line on the map partitions a live district: only the larger side has a leader, and healing restores one view', async () => {
+test('drawing a line on the map partitions a live district: only the majority has a leader, and healing restores the full view', async () => {
   const { url } = await startUp(5, 9);
   const { page, troubles } = await open(stage.browser, url);
   await leaderShown(page);
@@ -149,7 +153,9 @@ test('a line on the map partitions a live district: only the larger side has a l
   await untilViews(page, { n1: '4 / 4', n2: '4 / 4', n3: '4 / 4', n4: '4 / 4', n5: '4 / 4' });
 
   await part(page, BESIDE_ALL);
-  await page.getByText('All nodes are on one side of this line.').waitFor();
+  await page
+    .getByText('No partition was created, because all nodes are on the same side of the line.')
+    .waitFor();
   await part(page, BETWEEN_SECOND_AND_THIRD);
   await page.getByText('✕ partitioned: n3 n4 n5 | n1 n2').waitFor();
   await page.keyboard.press('2');
@@ -172,48 +178,48 @@ test('a line on the map partitions a live district: only the larger side has a l
   expect(troubles).toEqual([]);
 }, 150_000);
 
-test('a link is cut, slowed and mended, a clock is skewed, and a restarted node is still cut off', async () => {
+test('a link can be disconnected, delayed and restored, a link fault survives a node restart, and a clock can be skewed', async () => {
   const { up, url } = await startUp(3, 8);
   const { page, troubles } = await open(stage.browser, url);
   await leaderShown(page);
   await page.keyboard.press('2');
   await page.getByRole('button', { name: 'n2', exact: true }).click();
-  await page.getByRole('combobox', { name: 'The other node' }).selectOption('n3');
+  await page.getByRole('combobox', { name: 'Peer node' }).selectOption('n3');
   const from = up.lines.length;
-  await page.getByRole('button', { name: 'Cut', exact: true }).click();
+  await page.getByRole('button', { name: 'Disconnect', exact: true }).click();
   const isOfLink = ({ reason }: { reason: string }, { node }: { node: string }) =>
-    node === 'n3' && reason.startsWith('silent');
+    node === 'n3' && reason.startsWith('no heartbeat');
   await up.fact(
     'detector.suspected',
     (event, line) => event.peer === 'n2' && isOfLink(event, line),
     from,
   );
-  await page.getByText('cut', { exact: true }).waitFor();
+  await page.getByText('disconnected', { exact: true }).waitFor();
 
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
   await page.locator('tr[data-node=n2][data-role=down]').waitFor();
-  await page.getByRole('button', { name: 'Restart' }).click();
+  await page.getByRole('button', { name: 'Restart', exact: true }).click();
   await page.locator('tr[data-node=n2][data-role=backup]').waitFor();
-  // The third node still reaches it.
+  // The third node, n1, can still reach the restarted node.
   await untilViews(page, { n1: '2 / 2' });
 
-  await page.getByRole('button', { name: 'Slow by 300 ms' }).click();
-  await page.getByRole('button', { name: 'Repair' }).click();
+  await page.getByRole('button', { name: 'Delay by 300 ms' }).click();
+  await page.getByRole('button', { name: 'Restore', exact: true }).click();
   await page.getByText('normal', { exact: true }).waitFor();
   await untilViews(page, { n1: '2 / 2', n2: '2 / 2', n3: '2 / 2' });
 
   await page.getByRole('button', { name: 'Skew clock' }).click();
-  await page.getByText('2000 µs a second', { exact: true }).waitFor();
+  await page.getByText('2000 µs/s', { exact: true }).waitFor();
   await page.getByRole('button', { name: 'Correct clock' }).click();
-  await page.getByText('2000 µs a second', { exact: true }).waitFor({ state: 'hidden' });
+  await page.getByText('2000 µs/s', { exact: true }).waitFor({ state: 'hidden' });
   expect(troubles).toEqual([]);
 }, 150_000);
 
-test('the demand slider changes the traffic of a live district, down to none', async () => {
+test('the demand slider raises the traffic of a live district and lowers it to zero', async () => {
   const { up, url } = await startUp(3, 7);
   const { page, troubles } = await open(stage.browser, url);
   await leaderShown(page);
-  const slider = page.getByRole('slider', { name: 'Demand in vehicles an hour' });
+  const slider = page.getByRole('slider', { name: 'Demand in vehicles per hour' });
   const demand = async () =>
     Number(await page.locator('[data-demand]').getAttribute('data-demand'));
   await slider.waitFor();
@@ -226,7 +232,7 @@ test('the demand slider changes the traffic of a live district, down to none', a
     before,
   );
   const most = await demand();
-  await up.until('more traffic', () =>
+  await up.until('the increased demand', () =>
     up.lines.some((line) => line.kind === 'traffic' && line.perHour === most),
   );
   await page.keyboard.press('Home');
@@ -236,19 +242,21 @@ test('the demand slider changes the traffic of a live district, down to none', a
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('without the token an action is refused, and nothing happens', async () => {
+test('an action without the token is rejected and has no effect', async () => {
   const { up, url } = await startUp(3, 14);
   const { page } = await open(stage.browser, url.replace(/#.*/, ''));
   const leader = await leaderShown(page);
-  await page.getByText('Read only: open the page by the address').waitFor();
+  await page.getByText('Read-only: open the URL printed by greenwave up').waitFor();
   await kill(page, leader);
-  await page.getByText('Refused: the token that greenwave up printed is missing').waitFor();
+  await page
+    .getByText('Action failed: missing or invalid token: open the URL that greenwave up printed')
+    .waitFor();
   expect(up.lines.filter((line) => line.kind === 'process' && line.standing === 'ended')).toEqual(
     [],
   );
 }, 120_000);
 
-test('a page that lost its connection says so, and continues when the district is back', async () => {
+test('the web UI reports a lost connection, and reconnects when the district restarts', async () => {
   const { up, url } = await startUp(3, 15);
   const { page } = await open(stage.browser, url);
   await leaderShown(page);
@@ -261,16 +269,16 @@ test('a page that lost its connection says so, and continues when the district i
   await leaderShown(page);
 }, 120_000);
 
-test('greenwave watch shows a district that others run, and cannot change it', async () => {
+test('greenwave watch shows a running district in read-only mode', async () => {
   const file = bench.file('crossroads.json', crossroads(3, discoveryPort(12)));
   const up = bench.start('up', file, '--json');
   const { leader } = await up.fact('election.elected');
   const watch = bench.start('watch', file, '--page-port', '0');
-  const url = await watch.until('the page', () => /shown at (\S+)/.exec(watch.stdout)?.[1]);
+  const url = await watch.until('the web UI URL', () => /shown at (\S+)/.exec(watch.stdout)?.[1]);
   const { page, troubles } = await open(stage.browser, url);
   expect(await leaderShown(page)).toBe(leader);
   await expect.poll(() => intersectionsShown(page), { timeout: 20_000 }).toHaveLength(3);
-  await page.getByText('Read only: greenwave watch only watches').waitFor();
+  await page.getByText('Read-only: greenwave watch is read-only').waitFor();
   await page.keyboard.press('2');
   await page.locator('tr[data-role=backup]').nth(1).waitFor();
   await page.getByText(/φ \d/).first().waitFor();

@@ -1,11 +1,16 @@
-/** The sequence diagram in a real browser: filters, choice by click and key, causes and effects. */
+/**
+ * Tests the sequence diagram in a real browser: filters, selection by mouse and keyboard, and the
+ * causes and effects of messages.
+ */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { choose, leaderShown, open, Stage } from './chromium.ts';
 
 const stage = new Stage();
 
-/** Actions in a city: its network loses a fifth of all datagrams, and its leader is killed. */
+/**
+ * Encodes the simulation's actions for the URL: 20 % packet loss, after which the leader is killed.
+ */
 const doneWith = (latencyMsMax: number) =>
   encodeURIComponent(
     JSON.stringify([
@@ -17,9 +22,9 @@ const openMessages = () =>
   open(stage.browser, `${stage.url}?seed=5&t=10000&done=${doneWith(20)}#view=messages`);
 
 const exchanges = (page: Page, type: string) => page.locator(`[data-type="${type}"]`);
-const details = (page: Page) => page.getByRole('complementary', { name: 'The chosen message' });
+const details = (page: Page) => page.getByRole('complementary', { name: 'Selected message' });
 
-test('the diagram of an election shows requests, lost messages, and what the votes caused', async () => {
+test('the diagram of an election shows vote requests, lost messages and the effects of votes', async () => {
   const { page, troubles } = await openMessages();
   const leader = await leaderShown(page, 'n1');
   await page.locator('.node-heads .leader', { hasText: leader }).waitFor();
@@ -36,7 +41,7 @@ test('the diagram of an election shows requests, lost messages, and what the vot
   await details(page).getByText(`election.claim from ${leader}`).waitFor();
   expect(await page.locator('.message.of-chain').count()).toBeGreaterThan(3);
 
-  // Back at the time of the vote request, when no vote had been sent yet.
+  // Rewind to the time of the vote request, before any vote was sent.
   await details(page).getByText(`election.claim from ${leader}`).click();
   await details(page).locator('time').click();
   await page.locator('.message.of-chain').first().waitFor({ state: 'attached' });
@@ -45,9 +50,9 @@ test('the diagram of an election shows requests, lost messages, and what the vot
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('message types can be filtered, and messages chosen by keys', async () => {
+test('messages can be filtered by type and selected with the keyboard', async () => {
   const { page, troubles } = await openMessages();
-  const filter = page.getByRole('toolbar', { name: 'Types of messages' });
+  const filter = page.getByRole('toolbar', { name: 'Message types' });
   await filter.getByRole('button', { name: /^election.claim/ }).dblclick();
   await page.waitForFunction(() => {
     const types = [...document.querySelectorAll('[data-type]')].map(
@@ -71,18 +76,18 @@ test('message types can be filtered, and messages chosen by keys', async () => {
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('the effects of a message that is still on its way appear as time goes on', async () => {
+test('the effects of a message in transit appear as time advances', async () => {
   const url = `${stage.url}?seed=5&t=9050&done=${doneWith(100)}#view=messages`;
   const { page, troubles } = await open(stage.browser, url);
   const drawing = page.getByRole('group', { name: /^Messages/ });
   await page.locator('.clock', { hasText: '00:09.050' }).waitFor();
-  // The last message, once all are drawn.
+  // Selects the last message. The caller polls this until all messages have been drawn.
   const isOnItsWay = async () => {
     await drawing.focus();
     await page.keyboard.press('Escape');
     await page.keyboard.press('ArrowUp');
     return details(page)
-      .getByText(/On its way to n\d/)
+      .getByText(/In transit to n\d/)
       .count();
   };
   await expect.poll(isOnItsWay, { timeout: 20_000 }).toBe(1);
@@ -94,8 +99,8 @@ test('the effects of a message that is still on its way appear as time goes on',
   }
   await effect.first().waitFor();
   await details(page)
-    .getByText(/On its way to/)
+    .getByText(/In transit to/)
     .waitFor({ state: 'detached' });
-  expect(await page.getByRole('button', { name: 'Continue', exact: true }).isVisible()).toBe(true);
+  expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
   expect(troubles).toEqual([]);
 }, 60_000);

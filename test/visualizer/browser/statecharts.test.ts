@@ -1,6 +1,6 @@
 /**
- * Statecharts in a real browser: the layout engine is loaded, and the active state is that of the
- * node.
+ * Tests the statechart view in a real browser: the layout engine loads, and the highlighted state
+ * matches the node's state.
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -10,20 +10,20 @@ const stage = new Stage();
 
 const machine = (page: Page, name: string) => page.locator(`[data-machine=${name}]`);
 
-test('the leader’s chart opens with its state active, and rewinding shows the state before', async () => {
+test('the leader’s statechart highlights its active state, and rewinding shows the previous state', async () => {
   const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
   const engine = page.waitForResponse((response) => response.url().includes('elk-worker'));
   const leader = await leaderShown(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();
   await engine;
-  // Nothing is selected, so the leader's election chart comes first.
+  // No node is selected, so the view opens with the leader's election statechart.
   await lit(page, 'leader');
   expect(await page.locator('.chart-node select').inputValue()).toBe(leader);
-  // A majority made it the leader.
+  // The node became leader by winning a majority.
   const taken = page.locator('.edge-label.taken');
   expect(await taken.allInnerTexts()).toHaveLength(1);
   expect(await taken.textContent()).toContain('hasMajority');
-  // A backup follows it.
+  // Any other node is in the following state.
   const nodes = await page
     .locator('.chart-node option')
     .evaluateAll((all) => all.map((one) => (one as HTMLOptionElement).value));
@@ -31,9 +31,9 @@ test('the leader’s chart opens with its state active, and rewinding shows the 
   await lit(page, 'follower.following');
   await page.locator('.chart-node select').selectOption(leader);
   await lit(page, 'leader');
-  // Earlier it was not the leader.
+  // Before its last transition, the node was not the leader.
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  const step = page.getByRole('region', { name: 'Last step' }).getByRole('button');
+  const step = page.getByRole('region', { name: 'Last transition' }).getByRole('button');
   const at = await step.innerText();
   await step.click();
   await page.waitForFunction((then) => document.querySelector('.clock')?.textContent === then, at);
@@ -45,7 +45,7 @@ test('the leader’s chart opens with its state active, and rewinding shows the 
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('a machine can be chosen by keys, its chart moved by keys, and its context shown', async () => {
+test('the keyboard selects a machine and zooms its statechart, and the context is shown in live mode', async () => {
   const { page, troubles } = await open(
     stage.browser,
     `${stage.url}?district=shared&seed=5&t=20000`,
@@ -65,13 +65,13 @@ test('a machine can be chosen by keys, its chart moved by keys, and its context 
     before,
   );
   await page.getByText('Context').click();
-  await page.getByText('Only shown live').waitFor();
+  await page.getByText('The context is available only in live mode').waitFor();
   await page.keyboard.press('l');
   await page.getByText('"calls"').waitFor();
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('the layout engine and the charts are not loaded until a chart is opened', async () => {
+test('the layout engine and the statecharts are not loaded until a statechart is opened', async () => {
   const context = await stage.browser.newContext();
   const page = await context.newPage();
   const urls: string[] = [];
@@ -81,7 +81,7 @@ test('the layout engine and the charts are not loaded until a chart is opened', 
   expect(urls.filter((url) => /elk|statecharts/.test(url))).toEqual([]);
 }, 60_000);
 
-test('coverage is loaded when it is asked for, and colours states and transitions', async () => {
+test('coverage is loaded on demand, and colours states and transitions', async () => {
   const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
   await leaderShown(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();

@@ -1,4 +1,7 @@
-/** The page as a static site: a city runs in it, without a server of ours. */
+/**
+ * Tests the web UI as a static site, where the simulation runs in the browser without a Greenwave
+ * server.
+ */
 import { gzipSync } from 'node:zlib';
 import type { Response } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -16,24 +19,25 @@ const PAGE_BYTES_MAX = 480_000;
 
 const stage = new Stage();
 
-test('the page stays below its size limit, with everything that is loaded until a city runs in it', async () => {
+test('everything that the web UI loads to start a simulation stays below the size limit', async () => {
   const context = await stage.browser.newContext();
   const page = await context.newPage();
   const responses: Response[] = [];
   page.on('response', (response) => responses.push(response));
   await page.goto(stage.url);
   await leaderShown(page);
-  // Asked for only now: a response that came later could lose its page while it is read.
+  // Read the bodies only now, for the responses so far: a later response could still be in progress
+  // when the page closes.
   const bodies = await Promise.all(responses.map((response) => response.body()));
   const sizes = bodies.map((body) => gzipSync(body).length);
   expect(sizes.length).toBeGreaterThan(3);
   const total = sizes.reduce((sum, bytes) => sum + bytes, 0);
-  // The simulation is among them.
+  // The responses include the simulation bundle.
   expect(Math.max(...sizes)).toBeGreaterThan(50_000);
   expect(total).toBeLessThan(PAGE_BYTES_MAX);
 }, 60_000);
 
-test('a city in the page elects a new leader after the first one is killed, and rewinding shows the first one', async () => {
+test('the simulation elects a new leader after the leader is killed, and rewinding shows the old leader', async () => {
   const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
   const former = await leaderShown(page);
   expect(await intersectionsShown(page)).toHaveLength(9);
@@ -42,26 +46,26 @@ test('a city in the page elects a new leader after the first one is killed, and 
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
   const next = await leaderShown(page, former);
   expect(next).not.toBe(former);
-  await rewindTo(page, `${former} leads in term`);
+  await rewindTo(page, `${former} elected leader in term`);
   expect(await leaderShown(page, next)).toBe(former);
-  expect(await page.getByRole('button', { name: 'Continue', exact: true }).isVisible()).toBe(true);
+  expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
   await page.keyboard.press('l');
   expect(await leaderShown(page, former)).toBe(next);
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('the first thing that the page proposes is to kill the leader, and then another node leads', async () => {
+test('the getting-started panel offers to kill the leader, and another node then becomes leader', async () => {
   const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
   const former = await leaderShown(page);
-  await page.getByRole('button', { name: `Kill the leader, ${former}` }).click();
+  await page.getByRole('button', { name: `Kill the leader (${former})` }).click();
   const next = await leaderShown(page, former);
-  await page.getByRole('button', { name: `Kill the leader, ${next}` }).waitFor();
+  await page.getByRole('button', { name: `Kill the leader (${next})` }).waitFor();
   await page.getByRole('button', { name: `Restart ${former}` }).click();
   await page.getByRole('button', { name: `Restart ${former}` }).waitFor({ state: 'detached' });
   expect(troubles).toEqual([]);
 }, 120_000);
 
-test('the map follows the city: its signals become green', async () => {
+test('the map draws green signals as the simulation runs', async () => {
   const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
   await leaderShown(page);
   const greenPixels = () => {
@@ -80,7 +84,7 @@ test('the map follows the city: its signals become green', async () => {
     }
     return count;
   };
-  // A look at every frame would leave the page no time to draw.
+  // Polling on every frame would leave the page no time to draw.
   await page.waitForFunction(greenPixels, undefined, { polling: 250 });
   expect(await page.evaluate(greenPixels)).toBeGreaterThan(50);
   expect(troubles).toEqual([]);
@@ -91,10 +95,10 @@ test('the web UI shows an error if the simulation worker cannot be loaded', asyn
   await context.route('**/city-worker*.js', (route) => route.abort());
   const page = await context.newPage();
   await page.goto(stage.url);
-  expect(await page.getByRole('alert').innerText()).toContain('its worker could not be loaded');
+  expect(await page.getByRole('alert').innerText()).toContain('the worker could not be loaded');
 }, 60_000);
 
-test('a link opens the same moment, with all actions before it', {
+test('a shared link opens the same point in time, and replays all earlier actions', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
@@ -130,18 +134,18 @@ test('a saved journal can be opened, and shows the same leader', {
   const path = await (await saving).path();
   const other = await open(stage.browser, `${stage.url}?district=shared`);
   await other.page.setInputFiles('input[type=file]', path);
-  await other.page.getByText('Read only').waitFor();
+  await other.page.getByText('Read-only').waitFor();
   expect(await leaderShown(other.page)).toBe(leader);
   await other.page.setInputFiles('input[type=file]', {
     name: 'notes.txt',
     mimeType: 'text/plain',
-    buffer: Buffer.from('no journal'),
+    buffer: Buffer.from('not a journal'),
   });
-  await other.page.getByText('notes.txt:1 names no column TimeStamp').waitFor();
+  await other.page.getByText('notes.txt:1 has no column TimeStamp').waitFor();
   expect([...troubles, ...other.troubles]).toEqual([]);
 });
 
-test('the whole page can be used by keys, and every button has a name', {
+test('the web UI can be operated by keyboard, and every control has an accessible name', {
   tags: 'long',
   timeout: 60_000,
 }, async () => {
@@ -163,21 +167,21 @@ test('the whole page can be used by keys, and every button has a name', {
   await page.keyboard.press('ArrowLeft');
   await page.keyboard.press('0');
   await page.keyboard.press(' ');
-  expect(await page.getByRole('button', { name: 'Continue', exact: true }).isVisible()).toBe(true);
+  expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
   const clock = page.getByRole('status', { name: 'Time' });
   const was = await clock.innerText();
   await page.keyboard.press('Shift+ArrowLeft');
   await page.waitForFunction((at) => document.querySelector('.clock')?.textContent !== at, was);
 });
 
-test('a city shows traffic, the slider increases it, and vehicles leave lines in the time-space diagram', {
+test('the simulation shows traffic, the slider raises demand, and the time-space diagram shows trajectories', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
   const url = `${stage.url}?district=arterial&seed=5&t=60000`;
   const { page, troubles } = await open(stage.browser, url);
   const traffic = page.getByRole('region', { name: 'Traffic' });
-  // The city starts at 0 and runs up to its moment while the page is open.
+  // The simulation starts at time 0 and catches up to the requested time after the page has opened.
   await page.waitForFunction(
     () => Number(document.querySelector('.traffic')?.getAttribute('data-inside')) > 10,
   );
@@ -211,7 +215,7 @@ test('the time-space diagram of the arterial shows a strip for each intersection
   expect(Math.abs(Number(shown) - Number(planned))).toBeLessThan(0.5);
   expect(await up.innerText()).toContain(`band ${planned} s of 70 s`);
   const down = page.locator('.band-words [data-way=westbound]');
-  expect(await down.innerText()).toContain('no band through all 6 is planned');
+  expect(await down.innerText()).toContain('no planned band through all 6 intersections');
   for (const way of ['eastbound', 'westbound']) {
     expect(await page.locator(`svg [data-way=${way}] .strip:has(.full.green)`).count()).toBe(6);
     expect(await page.locator(`svg [data-way=${way}] .strip:has(.planned)`).count()).toBe(6);
@@ -223,7 +227,7 @@ test('the time-space diagram of the arterial shows a strip for each intersection
   expect(troubles).toEqual([]);
 });
 
-test('the measures of an intersection show who arrived on green, each green, and delay', {
+test('the measures view of an intersection shows arrivals on green, green durations and delay', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
@@ -233,13 +237,13 @@ test('the measures of an intersection show who arrived on green, each green, and
   await east.locator('.arrival.good').first().waitFor();
   await page.waitForFunction(() => document.querySelectorAll('.delay').length > 4);
   expect(await page.locator('.approach').count()).toBe(4);
-  expect(await east.innerText()).toMatch(/\d+ % arrive on green · mean delay \d+ s · \d+ greens/);
+  expect(await east.innerText()).toMatch(/\d+ % arrivals on green · mean delay \d+ s · \d+ greens/);
   await page.getByRole('combobox', { name: 'Intersection' }).selectOption('a3');
   await page.locator('[data-approach="from the west (a2)"] .length').first().waitFor();
   expect(troubles).toEqual([]);
 });
 
-test('event logs of a controller are shown with the detectors that are opened with them', {
+test('a controller event log is shown together with the detector table that is opened with it', {
   tags: 'long',
   timeout: 60_000,
 }, async () => {
@@ -248,8 +252,8 @@ test('event logs of a controller are shown with the detectors that are opened wi
   await page.locator('input[type=file]').setInputFiles(files);
   const phase = page.locator('[data-approach="signal group 2"]');
   await phase.locator('.arrival.good').first().waitFor();
-  expect(await phase.innerText()).toContain('88 % arrive on green');
-  // Most controllers write bytes and not text.
+  expect(await phase.innerText()).toContain('88 % arrivals on green');
+  // Most controllers write binary logs rather than text.
   const hour = Date.UTC(2026, 4, 12, 8);
   const events = [1, 8, 10, 1, 8].map((code, k) => ({
     at: hour + k * 10_000,

@@ -1,6 +1,6 @@
 /**
- * Proves which corridor is drawn, where each vehicle's line runs, what a cycle is, and that the
- * files are valid.
+ * Tests the SVG diagrams: corridor selection, vehicle trajectories, cycle boundaries and the
+ * validity of the files.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,18 +13,24 @@ import { corridorThrough, drawDiagrams, linesOf } from '../../../visualizer/diag
 import { cyclesOf } from '../../../visualizer/diagrams/purdue-diagram.ts';
 import { street } from '../../simulation/traffic/driven-districts.ts';
 
-/** Three intersections in a line, 300 m apart. The file gives no speed limit, so it is 50 km/h. */
+/**
+ * Three intersections in a line, 300 m apart. The district specifies no speed limit, so the default
+ * of 50 km/h applies.
+ */
 const district = street(3, 300);
 const corridor = corridorThrough(district, undefined);
-assert(corridor, 'a street is a corridor');
+assert(corridor, 'the street must form a corridor');
 const [way] = corridor.ways;
-assert(way, 'it leads somewhere');
+assert(way, 'the corridor must have a direction');
 
 const SECONDS = 200;
 const GREENS = 5;
 const span = { fromMs: 0, toMs: SECONDS * 1000 };
 
-/** A vehicle that drives along the street at 15 m/s, and lamps that are green every other 20 s. */
+/**
+ * Records one vehicle that drives along the street at 15 m/s, and lamps that alternate between
+ * green and red every 20 s.
+ */
 const recorded = (): Recording => {
   const record = new Recording(district, { edges: new Map() }, span);
   for (let second = 0; second <= SECONDS; second += 1) {
@@ -42,9 +48,10 @@ const recorded = (): Recording => {
   return record;
 };
 
-test('arrivals during green are told apart from those at red', () => {
+test('arrivals on green are distinguished from arrivals on red', () => {
   const record = recorded();
-  // 100 m before the first at 0 s, 120 m before the others at 19 and 39 s, each to go at 13.9 m/s.
+  // The vehicle is 100 m from the first stop line at 0 s, and 120 m from the others at 19 s and 39
+  // s. Each arrival is projected at 13.9 m/s.
   const ids = district.intersections.map(({ id }) => id);
   const times = ids.flatMap((id) => record.arrivalsAt(id, ['W-s']));
   expect(times.map((ms) => Math.round(ms / 1000))).toEqual([7, 27, 47]);
@@ -52,7 +59,7 @@ test('arrivals during green are told apart from those at red', () => {
   expect(record.total(district)).toEqual({ arrivals: 3, onGreen: 2 });
 });
 
-test('a vehicle has one line, from before the first stop line to the last, as steep as its speed', () => {
+test('a vehicle has one trajectory from the first approach to the last stop line, with its speed as the slope', () => {
   const [line, ...others] = linesOf(recorded().moments, way, district);
   expect(others).toEqual([]);
   const [first, last] = [line?.at(0), line?.at(-1)];
@@ -61,7 +68,7 @@ test('a vehicle has one line, from before the first stop line to the last, as st
   expect(((last?.m ?? 0) + 100) / ((last?.ms ?? 1) / 1000)).toBeCloseTo(15, 5);
 });
 
-test('a cycle begins when green ends, and ends when the next green does', () => {
+test('a cycle runs from the end of one green to the end of the next', () => {
   const greens = [
     { fromMs: 0, toMs: 10 },
     { fromMs: 30, toMs: 45 },
@@ -73,12 +80,12 @@ test('a cycle begins when green ends, and ends when the next green does', () => 
 test('a corridor is found by its intersections; without a match, the error lists all corridors', () => {
   expect(corridorThrough(district, ['x2', 'x0'])).toEqual(corridor);
   expect(() => corridorThrough(district, ['x0', 'x9'])).toThrow(
-    '--corridor: no corridor leads through x0, x9; there are:\n  x0, x1, x2',
+    '--corridor: no corridor passes through x0, x9; available corridors:\n  x0, x1, x2',
   );
-  expect(() => corridorThrough(street(1), ['x0'])).toThrow('there is none');
+  expect(() => corridorThrough(street(1), ['x0'])).toThrow('the district has no corridors');
 });
 
-/** Every element of a file; throws if it is no valid XML. */
+/** Returns the name and class of every element in a file. Throws if the file is not valid XML. */
 const elementsOf = (file: string): string[] => {
   const found: string[] = [];
   const reader = parser(true);
@@ -98,7 +105,7 @@ const drawn = async (of: typeof corridor | undefined) => {
   return new Map(files.map((file) => [basename(file), elementsOf(file)]));
 };
 
-test('a corridor gets a time-space diagram, and one of arrivals in each direction', async () => {
+test('a corridor gets a time-space diagram, and a Purdue coordination diagram for each direction', async () => {
   const files = await drawn(corridor);
   expect([...files.keys()]).toEqual(['time-space.svg', 'purdue-eastbound.svg']);
   const count = (file: string, element: string) =>
@@ -108,7 +115,7 @@ test('a corridor gets a time-space diagram, and one of arrivals in each directio
   expect(count('purdue-eastbound.svg', 'circle dot')).toBe(3);
 });
 
-test('a district without a corridor gets the arrivals of its busiest approaches', async () => {
+test('a district without a corridor gets a Purdue coordination diagram of its busiest approaches', async () => {
   const files = await drawn(undefined);
   expect([...files.keys()]).toEqual(['purdue.svg']);
 });

@@ -1,4 +1,4 @@
-/** How single journal lines change the view of a district. */
+/** Tests how individual journal lines update the view of a district. */
 import { expect, test } from 'vitest';
 import { alarmRows } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
@@ -41,7 +41,7 @@ const started = (node: string, t = 500): JournalLine => ({
   pid: 42,
 });
 
-test('the journal of a city leads to one leader that all nodes follow, with all nodes in each view', async () => {
+test('the journal of a simulation results in one leader that all nodes follow, and in full membership views', async () => {
   const { city, opening, lines } = await simulateJournal(3, 8_000);
   const district = emptyView(opening.name, opening.streets);
   for (const line of lines) applyLine(district, line);
@@ -60,7 +60,7 @@ test('the journal of a city leads to one leader that all nodes follow, with all 
   expect(district.intersections.get('x1')?.lamps).toBeDefined();
 });
 
-test('of two nodes that believe they lead, the one with the later term is the leader', () => {
+test('if two nodes claim leadership, the node with the higher term is the leader', () => {
   const district = after(
     fact('n1', { type: 'election.elected', leader: 'n1', term: 2 }),
     started('n1'),
@@ -72,7 +72,7 @@ test('of two nodes that believe they lead, the one with the later term is the le
   expect(roleOf(district.nodes.get('n1')!)).toBe('leader');
 });
 
-test('a follower’s line that arrives before the leader’s own shows the leader, but no former one', () => {
+test('a follower’s line identifies the leader before the leader’s own line does, unless that leader has stepped down', () => {
   const candidate: JournalLine = {
     t: 1_000,
     node: 'n1',
@@ -86,11 +86,15 @@ test('a follower’s line that arrives before the leader’s own shows the leade
   expect(leaderOf(after(started('n1'), elected, advanced))?.node).toBe('n1');
 
   const resigned = { ...candidate, value: { follower: 'leaderless' } };
-  const lost = fact('n1', { type: 'election.lost', term: 3, reason: 'no majority was heard' });
+  const lost = fact('n1', {
+    type: 'election.lost',
+    term: 3,
+    reason: 'lost contact with a majority',
+  });
   expect(leaderOf(after(candidate, advanced, resigned, lost, elected))).toBeUndefined();
 });
 
-test('a node that ended has no state, and starts with none', () => {
+test('a node’s state is cleared when its process exits, and stays empty when it restarts', () => {
   const led = fact('n1', { type: 'election.elected', leader: 'n1', term: 2 });
   const ended: JournalLine = { t: 2_000, node: 'n1', kind: 'process', standing: 'ended' };
   const down = after(started('n1'), led, ended);
@@ -100,7 +104,7 @@ test('a node that ended has no state, and starts with none', () => {
   expect(roleOf(again.nodes.get('n1')!)).toBe('leaderless');
 });
 
-test('a stopped process counts as suspended until it writes to its journal', () => {
+test('a stopped process is shown as suspended until it writes to its journal', () => {
   const stopped: JournalLine = { t: 2_000, node: 'n1', kind: 'process', standing: 'stopped' };
   const said: JournalLine = {
     t: 3_000,
@@ -136,7 +140,7 @@ test('a suspicion is shown with its φ until it is cleared or the peer has left'
   expect(seen(left)).toBeUndefined();
 });
 
-test('an observer’s report about a node replaces the node’s own journal', () => {
+test('an observer’s report about a node substitutes for the node’s own journal', () => {
   const seen: JournalLine = {
     t: 1_000,
     node: 'n1',
@@ -177,24 +181,24 @@ test('an intersection that is admitted later appears with its links', () => {
   expect(district.nodes.get('n2')?.intersection).toBe('x2');
 });
 
-test('the same report of several nodes is one note with a count', () => {
+test('identical reports from several nodes are merged into one note with a count', () => {
   const event: Fact = { type: 'election.elected', leader: 'n1', term: 2 };
   const district = after(fact('n1', event), fact('n2', event, 1_020), fact('n3', event, 1_030));
   expect(district.notes).toEqual([
-    { t: 1_000, kind: 'election', text: 'n1 leads in term 2', by: 3 },
+    { t: 1_000, kind: 'election', text: 'n1 elected leader in term 2', by: 3 },
   ]);
 });
 
-test('the oldest notes are dropped beyond the limit', () => {
+test('the oldest notes are dropped when the limit is exceeded', () => {
   const district = blank();
   for (let k = 0; k < 2 * NOTES_MAX; k += 1) {
-    applyLine(district, { t: k, node: 'n1', kind: 'error', message: `trouble ${k}` });
+    applyLine(district, { t: k, node: 'n1', kind: 'error', message: `error ${k}` });
   }
   expect(district.notes).toHaveLength(NOTES_MAX);
-  expect(district.notes.at(-1)?.text).toContain(`trouble ${2 * NOTES_MAX - 1}`);
+  expect(district.notes.at(-1)?.text).toContain(`error ${2 * NOTES_MAX - 1}`);
 });
 
-test('a cut separates two nodes in both directions, a partition all nodes of different sides', () => {
+test('a cut disconnects two nodes in both directions, and a partition disconnects nodes on different sides', () => {
   const { network } = after({ t: 1, node: 'city', kind: 'error', message: 'cut n1 → n2' });
   expect(isCut(network, 'n2', 'n1')).toBe(true);
   expect(isCut(network, 'n1', 'n3')).toBe(false);
@@ -203,7 +207,7 @@ test('a cut separates two nodes in both directions, a partition all nodes of dif
   expect(isCut(parted, 'n2', 'n3')).toBe(true);
 });
 
-test('a line of a node outside the district changes no node', () => {
+test('a line from a node outside the district does not add a node', () => {
   const district = after(fact('stranger', { type: 'election.elected', leader: 'n1', term: 2 }));
   expect([...district.nodes.keys()]).toEqual(['n1', 'n2', 'n3']);
 });
@@ -224,7 +228,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     isTold: true,
   });
   expect(lampsOf(district, second!)).toEqual({ lamps: undefined, isTold: false });
-  // The stage that was green before the lamps began to flash by order is not green any more.
+  // During a flash override, the stage that was previously green is not shown as green.
   const flashing = after({
     t: 1_000,
     node: 'n1',
@@ -248,7 +252,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
   expect(lampsOf(district, first!)).toEqual({ lamps: { NS: 'amber' }, isTold: false });
 });
 
-test('the last transition of a machine is kept until its process ends', () => {
+test('the last transition of a machine is retained until the process restarts', () => {
   const state = (value: string, t: number): JournalLine => ({
     ...({ t, node: 'n1', kind: 'state', machine: 'election', value } as const),
   });
@@ -261,7 +265,7 @@ test('the last transition of a machine is kept until its process ends', () => {
   expect(stepOf(district)).toBeUndefined();
 });
 
-test('alarms stand until they end, or the process that raised them does', () => {
+test('an alarm stays active until it clears or the process that raised it exits', () => {
   const raised = (node: string, about: string): JournalLine => ({
     t: 1_000,
     node,
@@ -277,7 +281,7 @@ test('alarms stand until they end, or the process that raised them does', () => 
   expect(alarms).toEqual([{ node: 'n1', alarm: 'nodeLost', about: 'n9', sinceMs: 1_000 }]);
 });
 
-test('in a simulated city, the others raise an alarm when a node is killed', async () => {
+test('in a simulation, the remaining nodes raise an alarm when a node is killed', async () => {
   const { city, opening, lines } = await simulateJournal(3, 8_000);
   city.kill('n2');
   await city.run(16_000);
@@ -288,7 +292,7 @@ test('in a simulated city, the others raise an alarm when a node is killed', asy
   ]);
 });
 
-test('orders stand until their end or another order, and an older snapshot changes none', () => {
+test('an override stays active until it expires or is ended, and older entries and snapshots do not change it', () => {
   const given = (index: number, order: Partial<Order>) =>
     fact('n1', {
       type: 'replica.committed',
@@ -306,5 +310,5 @@ test('orders stand until their end or another order, and an older snapshot chang
   const command = { kind: 'order.end', intersection: 'x1' } as const;
   applyLine(district, fact('n1', { type: 'replica.committed', index: 3, term: 1, command }));
   expect(standing()).toEqual([]);
-  expect(district.notes.map(({ text }) => text)).toContain('x1: sensor e1 occupied by order');
+  expect(district.notes.map(({ text }) => text)).toContain('x1: override set: sensor e1 occupied');
 });

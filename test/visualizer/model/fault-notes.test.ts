@@ -1,10 +1,12 @@
-/** The journal model understands every note that a city writes about deliberate faults. */
+/**
+ * Tests that the journal model parses every note that a simulation writes about injected faults.
+ */
 import { expect, test } from 'vitest';
 import { type FaultNote, readFaultNote } from '../../../visualizer/model/fault-notes.ts';
 import { quietNetwork } from '../../../visualizer/model/network-view.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
-/** Notes that change nothing in the view. */
+/** Matches the notes that do not affect the view. */
 const UNDRAWN = /^disk of /;
 
 const story = await simulateJournal(4, 20_000, (city) => {
@@ -30,14 +32,14 @@ const notes = story.lines.flatMap((line) =>
   line.kind === 'error' && line.node === 'city' ? [line.message] : [],
 );
 
-test('every note of a city is understood, except those that change nothing in the view', () => {
+test('every fault note of a simulation is parsed, except notes that do not affect the view', () => {
   expect(notes.length).toBeGreaterThan(15);
   const strange = notes.filter((note) => !readFaultNote(note) && !UNDRAWN.test(note));
   expect(strange).toEqual([]);
   expect(new Set(notes.map((note) => readFaultNote(note)?.kind))).toContain('stalled');
 });
 
-test('the notes keep the wording that recordings of release 0.1 contain', () => {
+test('fault notes keep the wording used in recordings from release 0.1', () => {
   expect(notes).toEqual(
     expect.arrayContaining([
       'cut n1 → n2',
@@ -67,15 +69,15 @@ const changed = (...messages: string[]) =>
 
 test.each([
   ['a cut', ['cut n1 → n2'], { cuts: [['n1', 'n2']] }],
-  ['a cut that is mended', ['cut n1 → n2', 'mend n1 → n2'], {}],
-  ['a cut twice', ['cut a → b', 'cut a → b'], { cuts: [['a', 'b']] }],
+  ['a restored cut', ['cut n1 → n2', 'mend n1 → n2'], {}],
+  ['a repeated cut', ['cut a → b', 'cut a → b'], { cuts: [['a', 'b']] }],
   ['a slow link', ['slow n1 → n2 by 300 ms'], { slow: [['n1', 'n2', 300]] }],
-  ['a slow link that is mended', ['slow a → b by 9 ms', 'slow a → b by 0 ms'], {}],
+  ['a restored slow link', ['slow a → b by 9 ms', 'slow a → b by 0 ms'], {}],
   ['a partition', ['partition n1+n2 | n3'], { sides: [['n1', 'n2'], ['n3']] }],
-  ['a partition that ends', ['partition n1', 'reunite'], {}],
-  ['all that heals', ['partition n1', 'cut a → b', 'slow a → b by 9 ms', 'heal'], {}],
+  ['an ended partition', ['partition n1', 'reunite'], {}],
+  ['healing all faults', ['partition n1', 'cut a → b', 'slow a → b by 9 ms', 'heal'], {}],
   ['loss', ['network {"lossRatio":0.2}'], { lossRatio: 0.2 }],
   ['delay', ['network {"latencyMsMax":40}'], { latencyMsMax: 40 }],
-] as const)('the note for %s is understood', (_, messages, expected) => {
+] as const)('the notes for %s update the network view', (_, messages, expected) => {
   expect(changed(...messages)).toEqual({ ...quietNetwork, ...expected });
 });

@@ -1,4 +1,7 @@
-/** Signal heads stand where their traffic comes from, and the map moves and zooms as expected. */
+/**
+ * Tests the map geometry: signal heads are placed on their approaches, and the map pans and zooms
+ * correctly.
+ */
 import { expect, test } from 'vitest';
 import { town } from '../../../simulation/district/town.ts';
 import type { Streets } from '../../../visualizer/model/district-view.ts';
@@ -19,17 +22,17 @@ const heads = ({ intersections, links }: Streets, id: string) => {
     .sort();
 };
 
-test('groups that are named by the compass stand on the streets in those directions', () => {
+test('signal groups named after compass directions are placed on the streets in those directions', () => {
   expect(heads(town(9), 'x5')).toEqual(['EW E0', 'EW W0', 'NS N0', 'NS S0']);
 });
 
-test('the lanes of an approach are left, straight and right turns, from the middle of the street to the kerb', () => {
+test('the lanes of an approach are ordered left, straight, right from the centre line to the kerb', () => {
   const placed = heads(districtNamed('arterial'), 'a1');
   expect(placed.filter((head) => head.startsWith('W-'))).toEqual(['W-l W0', 'W-r W2', 'W-s W1']);
   expect(placed).toContain('N-ped N0');
 });
 
-test.each(['arterial', 'shared'] as const)('every group of %s has a head', (name) => {
+test.each(['arterial', 'shared'] as const)('every signal group of %s has a signal head', (name) => {
   const { intersections, links } = districtNamed(name);
   for (const crossing of crossingsOf(intersections, links)) {
     const groups = intersections.find(({ id }) => id === crossing.id)?.groups ?? [];
@@ -40,7 +43,7 @@ test.each(['arterial', 'shared'] as const)('every group of %s has a head', (name
 
 const size = { width: 800, height: 600 };
 
-test('the point under the pointer stays there while the map zooms', () => {
+test('the point under the pointer stays fixed while the map zooms', () => {
   const camera = { at: { x: 40, y: -10 }, scale: 0.7 };
   const pixel = { x: 123, y: 456 };
   const before = toStreets(camera, size, pixel);
@@ -49,7 +52,7 @@ test('the point under the pointer stays there while the map zooms', () => {
   expect(after.y).toBeCloseTo(before.y);
 });
 
-test('a point follows the pointer that drags it, and north is up', () => {
+test('a dragged point follows the pointer, and north is up', () => {
   const camera = { at: { x: 0, y: 0 }, scale: 2 };
   const point = { x: 10, y: 10 };
   const [was, is] = [camera, panned(camera, 30, 20)].map((one) => toPane(one, size, point));
@@ -57,7 +60,7 @@ test('a point follows the pointer that drags it, and north is up', () => {
   expect(was!.y).toBeLessThan(size.height / 2);
 });
 
-test('the fitted map shows all streets, with room around them', () => {
+test('the fitted map shows all intersections with a margin', () => {
   const { crossings, blockM } = sceneOf(town(200));
   const camera = fitted(
     crossings.map(({ at }) => at),

@@ -1,4 +1,4 @@
-/** A journal of any length can be viewed at any instant. */
+/** Tests that a journal of any length can be viewed at any point in time. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { leaderOf, outermost, roleOf } from '../../../visualizer/model/district-view.ts';
@@ -6,7 +6,7 @@ import { History } from '../../../visualizer/model/history.ts';
 import { viewOf } from '../../../visualizer/model/snapshot.ts';
 import { simulateJournal, viewAt } from '../simulated-journal.ts';
 
-/** Five nodes. Their leader is killed at 12 s and restarted at 20 s. */
+/** The leader of a five-node simulation, which is killed at 12 s and restarted at 20 s. */
 let killed = '';
 const story = await simulateJournal(5, 30_000, (city) => {
   city.at(12_000, () => {
@@ -25,14 +25,14 @@ const historyOf = (options?: ConstructorParameters<typeof History>[1]) => {
   return history;
 };
 
-test('the view at any instant is the result of all lines up to it, in whatever order instants are viewed', () => {
+test('the view at any time is the result of all lines up to that time, regardless of the seek order', () => {
   const history = historyOf({ segmentLines: 100 });
   for (const atMs of [...instants, ...[...instants].sort((a, b) => a - b)]) {
     expect(history.at(atMs)).toEqual(viewAt(story, atMs));
   }
 });
 
-test('rewinding shows the former leader, and the present the new one', () => {
+test('rewinding shows the former leader, and the latest view shows the new leader', () => {
   const history = historyOf();
   expect(leaderOf(history.at(11_900))?.node).toBe(killed);
   const now = history.at(history.lastMs);
@@ -42,7 +42,7 @@ test('rewinding shows the former leader, and the present the new one', () => {
   expect(roleOf(now.nodes.get(killed)!)).toBe('backup');
 });
 
-test('a view does not change when another instant is viewed', () => {
+test('seeking does not mutate a view that was returned earlier', () => {
   const history = historyOf({ segmentLines: 200 });
   const early = history.at(5_000);
   const copy = structuredClone(early);
@@ -51,7 +51,7 @@ test('a view does not change when another instant is viewed', () => {
   expect(early).toEqual(copy);
 });
 
-test('the oldest lines are dropped beyond the limit, and the rest shows the same as before', () => {
+test('the oldest lines are dropped when the limit is exceeded, and later views are unchanged', () => {
   const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
   expect(history.count).toBeLessThanOrEqual(1_100);
   expect(history.count + history.dropped).toBe(story.lines.length);
@@ -59,11 +59,11 @@ test('the oldest lines are dropped beyond the limit, and the rest shows the same
   for (const atMs of instants.filter((at) => at >= history.firstMs)) {
     expect(history.at(atMs)).toEqual(viewAt(story, atMs));
   }
-  // Before the first kept line, only its keyframe is known.
+  // A time before the first retained line returns the oldest keyframe.
   expect(history.at(0).t).toBeLessThanOrEqual(history.firstMs);
 });
 
-test('a history that is sent as JSON shows the same to its receiver', () => {
+test('a history produces the same views after a JSON round trip', () => {
   const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
   const handed = new History(JSON.parse(JSON.stringify(history.opening())));
   expect(handed.firstMs).toBe(history.firstMs);
@@ -72,7 +72,7 @@ test('a history that is sent as JSON shows the same to its receiver', () => {
   }
 });
 
-test('a line out of order counts from the time of the line before it', () => {
+test('an out-of-order line takes effect at the time of the preceding line', () => {
   const history = new History(story.opening);
   const lamps = (t: number, lamp: 'green' | 'red'): JournalLine => ({
     t,
@@ -87,7 +87,7 @@ test('a line out of order counts from the time of the line before it', () => {
   expect(history.lastMs).toBe(110);
 });
 
-test('the view at the time of a note contains what the note reports, also when its line arrived late', () => {
+test('the view at the time of a note includes the reported event, even if its line arrived late', () => {
   const history = new History(story.opening);
   const said: JournalLine = { t: 120, node: 'n2', kind: 'error', message: 'something' };
   const event = { type: 'election.elected', leader: 'n1', term: 1 } as const;
@@ -103,7 +103,7 @@ test('the view at the time of a note contains what the note reports, also when i
   expect(leaderOf(history.at(note?.t ?? 0))?.node).toBe('n1');
 });
 
-test('lines between two instants are returned oldest first, and only the last ones beyond a limit', () => {
+test('lines in a time range are returned oldest first, and a limit keeps only the newest', () => {
   const history = historyOf({ segmentLines: 50 });
   const expected = story.lines.filter(({ t }) => t > 2_000 && t <= 2_500);
   expect(history.between(2_000, 2_500)).toEqual(expected);
@@ -111,7 +111,7 @@ test('lines between two instants are returned oldest first, and only the last on
   expect(history.between(40_000, 50_000)).toEqual([]);
 });
 
-test('the next and the previous line of a kind are found', () => {
+test('the next and the previous line of a given kind can be found', () => {
   const history = historyOf({ segmentLines: 50 });
   const isLamps = ({ kind }: JournalLine) => kind === 'lamps';
   const times = [...new Set(story.lines.filter(isLamps).map(({ t }) => t))];
@@ -126,7 +126,7 @@ test('the next and the previous line of a kind are found', () => {
   expect(back).toEqual(times.toReversed());
 });
 
-test('before the first line everything is unknown', () => {
+test('all node roles are unknown before the first line', () => {
   const district = viewOf(story.opening);
   expect(district.nodes.size).toBe(5);
   expect([...district.nodes.values()].map(roleOf)).toEqual(Array(5).fill('unknown'));

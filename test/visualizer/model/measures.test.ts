@@ -1,4 +1,7 @@
-/** The measures of an approach: tables of small cases, and the approaches of a crossroads. */
+/**
+ * Table-driven tests of the performance measures of an approach, and of how the approaches of an
+ * intersection are found.
+ */
 import { describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { town } from '../../../simulation/district/town.ts';
@@ -21,22 +24,34 @@ const passage = (arrivalS: number, leftS?: number) => ({
 
 describe('arrivals', () => {
   test.each([
-    ['before the first green ended belong to no cycle', 7, []],
-    ['are on red between two greens', 20, [{ atMs: 20e3, inCycleMs: 10e3, isOnGreen: false }]],
-    ['are on green from its first moment', 30, [{ atMs: 30e3, inCycleMs: 20e3, isOnGreen: true }]],
-    ['are on red from its end', 50, [{ atMs: 50e3, inCycleMs: 0, isOnGreen: false }]],
+    ['before the end of the first green belong to no cycle', 7, []],
+    [
+      'between two greens count as arrivals on red',
+      20,
+      [{ atMs: 20e3, inCycleMs: 10e3, isOnGreen: false }],
+    ],
+    [
+      'at the start of a green count as arrivals on green',
+      30,
+      [{ atMs: 30e3, inCycleMs: 20e3, isOnGreen: true }],
+    ],
+    [
+      'at the end of a green count as arrivals on red',
+      50,
+      [{ atMs: 50e3, inCycleMs: 0, isOnGreen: false }],
+    ],
   ])('%s', (_, atS, expected) => {
     expect(measuresOf(greens, [passage(atS)], span).arrivals).toEqual(expected);
   });
 
-  test('on green are counted among all', () => {
+  test('on green are reported as a fraction of all arrivals', () => {
     const some = [12, 20, 31, 40, 60].map((atS) => passage(atS));
     expect(measuresOf(greens, some, span).onGreen).toBeCloseTo(2 / 5);
     expect(measuresOf(greens, [], span).onGreen).toBeUndefined();
   });
 });
 
-test('delay is averaged over those who have left, by the minute in which they arrived', () => {
+test('delay is averaged over departed vehicles, grouped by minute of arrival', () => {
   const some = [passage(10, 30), passage(20, 19), passage(70, 75), passage(80)];
   const { delays, meanDelayS } = measuresOf(greens, some, span);
   expect(delays).toEqual([
@@ -46,7 +61,7 @@ test('delay is averaged over those who have left, by the minute in which they ar
   expect(meanDelayS).toBeCloseTo(25 / 3);
 });
 
-describe('a green', () => {
+describe('the termination reason of a green', () => {
   const ends = [
     { atMs: 12_000, reason: 'gapOut' as const },
     { atMs: 50_000, reason: 'maxOut' as const },
@@ -58,15 +73,20 @@ describe('a green', () => {
     [12_001, undefined],
     [49_000, 'maxOut'],
     [51_000, undefined],
-  ] as const)('that ended at %i ms did so for what was told soon after: %s', (endMs, reason) => {
-    expect(reasonOf(ends, endMs)).toBe(reason);
-  });
+  ] as const)(
+    'that ended at %i ms is the reason reported shortly afterwards: %s',
+    (endMs, reason) => {
+      expect(reasonOf(ends, endMs)).toBe(reason);
+    },
+  );
 });
 
 describe('a vehicle', () => {
   const approach: Approach = { name: '', groups: [], lanes: [4], lengthM: 200, speedMps: 10 };
   const approaches = [approach];
-  /** Each second, the lane and the place of vehicle 7 in metres. */
+  /**
+   * Builds a history from the lane and position in metres of vehicle 7, with one sample per second.
+   */
   const historyOf = (places: readonly (readonly [lane: number, m: number])[]) =>
     new History({
       name: 'town',
@@ -78,7 +98,7 @@ describe('a vehicle', () => {
       }),
     });
 
-  test('arrives when it would be at the stop line by the speed limit, and leaves with its road', () => {
+  test('has its arrival projected to the stop line at the speed limit, and departs when it leaves the road', () => {
     const history = historyOf([
       [4, 50],
       [4, 100],
@@ -86,12 +106,12 @@ describe('a vehicle', () => {
       [4, 200],
       [5, 3],
     ]);
-    // 100 m before the line after two seconds.
+    // After two seconds, the vehicle is 100 m from the stop line.
     const passed = [[{ arrivalMs: 12_000, leftMs: 4_500 }]];
     expect(new Passages().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(passed);
   });
 
-  test('is read once, however often the diagram goes on', () => {
+  test('is counted once when the history is read incrementally', () => {
     const history = historyOf([
       [4, 100],
       [4, 190],
@@ -106,13 +126,13 @@ describe('a vehicle', () => {
   });
 });
 
-describe('the approaches', () => {
+describe('the approaches of an intersection', () => {
   const streets = town(2);
   const [here] = streets.intersections;
   if (!here) throw new Error('no intersection');
   const neighbour = streets.intersections[1]?.id ?? '';
 
-  test('are the roads that end here, clockwise, with the groups that straight traffic obeys', () => {
+  test('are its incoming roads in clockwise order, with the signal groups for through traffic', () => {
     const roads = [
       { to: here.id, towards: [-1, 0] as [number, number], lengthM: 200, lanes: [0] },
       { from: neighbour, to: here.id, lengthM: 300, lanes: [1, 2] },
@@ -126,7 +146,7 @@ describe('the approaches', () => {
     ]);
   });
 
-  test('are the signal groups of vehicles where the journal has no roads', () => {
+  test('are its vehicle signal groups if the journal has no roads', () => {
     const names = approachesOf(streets, undefined, here).map(({ name }) => name);
     expect(names).toEqual(['signal group NS', 'signal group EW']);
   });

@@ -1,10 +1,10 @@
-/** Shows that people read the names of intersections that a district file gives. */
+/** Tests that the web UI displays the intersection names from the district file. */
 import { expect, test } from 'vitest';
 import { town } from '../../../simulation/district/town.ts';
 import { emptyView, placeOf, streetsOf } from '../../../visualizer/model/district-view.ts';
 import { snapshotOf, viewOf } from '../../../visualizer/model/snapshot.ts';
 
-test('an intersection is shown with its name, also to a page that connects late', () => {
+test('an intersection is shown with its name, even to a client that connects late', () => {
   const plain = town(2);
   const [first, second] = plain.intersections;
   if (!first || !second) throw new Error('two intersections expected');

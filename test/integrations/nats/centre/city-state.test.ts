@@ -1,4 +1,7 @@
-/** What the centre makes of the messages of its districts, in whatever order and however often they come. */
+/**
+ * Tests the state that the control centre builds from district messages, including reordered and
+ * duplicated messages.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CityState, DISTRICTS_MAX } from '../../../../integrations/nats/centre/city-state.ts';
@@ -9,19 +12,19 @@ import { delivered, event, map, NOW_MS, summary, told } from './told.ts';
 
 const MINUTE = 60_000;
 
-test('a summary that comes directly is as old as its way, and a stored one as its sender says', () => {
+test('a live summary is dated by its arrival, and a stored summary by its sender’s timestamp', () => {
   const state = new CityState();
   const old = summary('north', { atMs: NOW_MS - 60 * MINUTE });
   expect(state.hear(delivered('summary', old, { from: 'north' }))).toMatchObject({
     news: { name: 'north', seenMs: NOW_MS - 60 * MINUTE },
   });
-  // The clock of this district is an hour late.
+  // The clock of this district is an hour behind.
   expect(state.hear(delivered('summary', { ...old, term: 2 } as typeof old))).toMatchObject({
     news: { name: 'north', seenMs: NOW_MS, summary: { term: 2 } },
   });
 });
 
-test('what was stored does not replace what came directly', () => {
+test('an older stored summary does not replace a live summary', () => {
   const state = new CityState();
   state.hear(delivered('summary', summary('north', { term: 5 })));
   const before = summary('north', { term: 4, atMs: NOW_MS - 1 });
@@ -29,12 +32,12 @@ test('what was stored does not replace what came directly', () => {
   expect(state.districts).toMatchObject([{ name: 'north', summary: { term: 5 } }]);
 });
 
-test('a district whose clock is a year ahead is not taken to be younger than now', () => {
+test('a stored summary with a timestamp in the future is dated at the current time', () => {
   const state = new CityState();
   const ahead = summary('north', { atMs: NOW_MS + 365 * 24 * 60 * MINUTE });
   state.hear(delivered('summary', ahead, { from: 'north' }));
   expect(state.districts[0]?.seenMs).toBe(NOW_MS);
-  // And what comes directly is believed all the same.
+  // A later live summary is still accepted.
   state.hear(delivered('summary', summary('north', { term: 9 })));
   expect(state.districts[0]?.summary?.term).toBe(9);
 });
@@ -57,23 +60,23 @@ test.each([
     { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').event('f') },
   ],
   [
-    'an event that says it is a summary',
+    'an event on the summary subject',
     { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').summary },
   ],
   [
-    'a subject without a meaning',
+    'a message on an unknown subject',
     { ...delivered('summary', summary('north')), subject: 'greenwave' },
   ],
-  ['a summary without its fields', delivered('summary', told('north'))],
-  ['no JSON', { ...delivered('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
-])('%s is refused and counted', (_, delivery) => {
+  ['a summary with missing fields', delivered('summary', told('north'))],
+  ['invalid JSON', { ...delivered('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
+])('%s is rejected and counted', (_, delivery) => {
   const state = new CityState();
   expect(state.hear(delivery)).toMatchObject({ kind: 'refused' });
   expect(state.refused).toBe(1);
   expect(state.districts).toEqual([]);
 });
 
-test('a district more than the centre shows is refused, and those it has go on', () => {
+test('a district over the limit is rejected, and known districts are still updated', () => {
   const state = new CityState();
   for (let k = 0; k < DISTRICTS_MAX; k += 1) state.hear(delivered('summary', summary(`d${k}`)));
   expect(state.hear(delivered('summary', summary('more')))).toMatchObject({ kind: 'refused' });
@@ -81,7 +84,7 @@ test('a district more than the centre shows is refused, and those it has go on',
   expect(state.districts).toHaveLength(DISTRICTS_MAX);
 });
 
-test('in any order and however often events come, each of the latest is shown once, the latest first', () => {
+test('the latest events are listed once each, newest first, despite reordering and duplicates', () => {
   const arrivals = fc.array(fc.integer({ min: 0, max: 2 * HAPPENINGS_MAX }), { maxLength: 600 });
   fc.assert(
     fc.property(arrivals, (numbers) => {
@@ -108,25 +111,25 @@ const part = (fromMs: number, untilMs: number, more: Partial<LogPart> = {}) => (
   nowMs: NOW_MS,
 });
 
-test('a part of a log that is missing is named, once, with its beginning and its end', () => {
+test('a gap in an event log is reported once, with its start and end', () => {
   const state = new CityState();
   expect(state.hear(part(1000, 2000))).toBeUndefined();
   expect(state.hear(part(2000, 3000))).toBeUndefined();
   const missing = { kind: 'logMissing', sinceMs: 3000, atMs: 5000 };
   expect(state.hear(part(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
-  // The same again, and what follows it.
+  // Neither a duplicate chunk nor the next chunk reports the gap again.
   expect(state.hear(part(5000, 6000))).toBeUndefined();
   expect(state.hear(part(6000, 7000))).toBeUndefined();
 });
 
-test('what the gateway itself calls lost is named, also before the first part that is known', () => {
+test('a gap that the gateway declares is reported, even before the first received log chunk', () => {
   const state = new CityState();
   expect(state.hear(part(5000, 6000, { lostMs: 2000 }))).toMatchObject({
     news: { happenings: [{ kind: 'logMissing', sinceMs: 3000, atMs: 5000 }] },
   });
 });
 
-test('the map of a district is news only when it has changed', () => {
+test('a district map produces an update only if it has changed', () => {
   const state = new CityState();
   const [first, second] = [map('north', [[0, 0]]), map('north', [[0, 5]])];
   expect(state.hear(delivered('map', first))).toMatchObject({ news: { map: first } });

@@ -1,4 +1,7 @@
-/** How a district is, by its last summary and its age. */
+/**
+ * Tests how the condition of a district is derived from its latest summary and the age of that
+ * summary.
+ */
 import { expect, test } from 'vitest';
 import {
   conditionOf,
@@ -11,9 +14,9 @@ import { NOW_MS, summary } from './told.ts';
 const alarm = (kind: string) => ({ node: 'n1', alarm: kind, sinceMs: 0 });
 
 test.each<[string, Partial<Summary>, string, string[]]>([
-  ['nothing', {}, 'well', []],
+  ['no faults', {}, 'well', []],
   ['an emergency vehicle', { preempted: ['x1'] }, 'well', ['1 green for an emergency vehicle']],
-  ['an order', { flashing: ['x1', 'x2'] }, 'trouble', ['2 flashing by order']],
+  ['an operator order', { flashing: ['x1', 'x2'] }, 'trouble', ['2 flashing by operator order']],
   [
     'a lost node',
     { present: 1, unserved: ['x2'] },
@@ -22,27 +25,27 @@ test.each<[string, Partial<Summary>, string, string[]]>([
   ],
   ['an alarm', { alarms: [alarm('sensorFailed')], alarmCount: 1 }, 'trouble', ['1 alarm']],
   ['an urgent alarm', { alarms: [alarm('storeFailed')], alarmCount: 1 }, 'urgent', ['1 alarm']],
-  ['lamps that flash red', { latched: ['x1'] }, 'urgent', ['1 flashing red after a fault']],
+  ['latched lamps', { latched: ['x1'] }, 'urgent', ['1 flashing red after a fault']],
   [
-    'more alarms than are told',
+    'a truncated alarm list',
     { alarms: [alarm('nodeLost')], alarmCount: 9 },
     'trouble',
     ['more than 1 alarms'],
   ],
-])('with %s', (_, more, condition, troubles) => {
+])('reports the condition and problems of a district with %s', (_, more, condition, troubles) => {
   const district = { name: 'north', summary: summary('north', more), seenMs: NOW_MS };
   expect(conditionOf(district, NOW_MS)).toBe(condition);
   expect(troublesOf(district.summary)).toEqual(troubles);
 });
 
-test('a district without a leader is in trouble', () => {
+test('a district without a leader has a warning', () => {
   const { leader: _, ...leaderless } = summary('north');
   const district = { name: 'north', summary: leaderless, seenMs: NOW_MS };
   expect(conditionOf(district, NOW_MS)).toBe('trouble');
   expect(troublesOf(leaderless)).toEqual(['no leader']);
 });
 
-test('a district is silent after three summaries that did not come, whatever it said before', () => {
+test('a district is unresponsive after three missed summaries, regardless of its last condition', () => {
   const district = {
     name: 'north',
     summary: summary('north', { latched: ['x1'] }),

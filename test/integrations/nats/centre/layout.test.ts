@@ -1,4 +1,4 @@
-/** Where districts stand on the map of their city. */
+/** Tests the placement of districts on the city map. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameOf, layoutOf } from '../../../../integrations/nats/centre/layout.ts';
@@ -11,7 +11,7 @@ const square = (name: string, x: number, y: number) =>
     [x + 1000, y + 1000],
   ]);
 
-test('districts whose coordinates lie beside each other stay where they are', () => {
+test('districts with adjacent coordinates keep their positions', () => {
   const maps = [square('north', 0, 1100), square('south', 0, 0)];
   expect([...layoutOf(maps)]).toEqual([
     ['north', [0, 0]],
@@ -19,7 +19,7 @@ test('districts whose coordinates lie beside each other stay where they are', ()
   ]);
 });
 
-test('districts that all begin at 0, 0 are laid out in rows, by the order of their names', () => {
+test('districts that all start at the origin are laid out in rows, sorted by name', () => {
   const maps = ['d10', 'd2', 'd1'].map((name) => square(name, 0, 0));
   const places = layoutOf(maps);
   const [one, two] = [places.get('d1') ?? [0, 0], places.get('d2') ?? [0, 0]];
@@ -28,19 +28,19 @@ test('districts that all begin at 0, 0 are laid out in rows, by the order of the
   expect(places.get('d10')?.[1]).toBeLessThan(one[1] - 1000);
 });
 
-test('districts on different sides of the earth have no common point', () => {
+test('districts that are very far apart are not treated as sharing a coordinate system', () => {
   const places = layoutOf([square('north', 0, 0), square('far', 5_000_000, 0)]);
   expect(Math.abs(5_000_000 + (places.get('far')?.[0] ?? 0))).toBeLessThan(5_000);
 });
 
-test('a place that is given is kept, and the others do not cover it', () => {
+test('a configured offset is preserved, and other districts do not overlap that district', () => {
   const maps = ['a', 'b', 'c'].map((name) => square(name, 0, 0));
   const places = layoutOf(maps, new Map([['b', [7, 9] as const]]));
   expect(places.get('b')).toEqual([7, 9]);
   expect(covering(maps, places)).toEqual([]);
 });
 
-/** The pairs of districts whose frames overlap. */
+/** Returns the pairs of districts whose bounding boxes overlap. */
 const covering = (maps: readonly DistrictMap[], places: ReturnType<typeof layoutOf>): string[] => {
   const frames = maps.map((one) => {
     const [x, y] = places.get(one.district) ?? [0, 0];
@@ -62,12 +62,12 @@ const covering = (maps: readonly DistrictMap[], places: ReturnType<typeof layout
   );
 };
 
-test('whatever their sizes, districts that are laid out in rows do not overlap', () => {
+test('districts of any size do not overlap when laid out in rows', () => {
   const metres = fc.integer({ min: 0, max: 20_000 });
   const sizes = fc.array(fc.tuple(metres, metres), { minLength: 2, maxLength: 40 });
   fc.assert(
     fc.property(sizes, (all) => {
-      // All have the point 0, 0, so none can stay.
+      // Every district contains the origin, so none can keep its position.
       const maps = all.map(([width, height], k) =>
         map(`d${k}`, [
           [-10, -10],

@@ -1,4 +1,4 @@
-/** Messages of districts, for tests of the centre. */
+/** Builders of district messages for tests of the control centre. */
 import {
   bytesOf,
   type CityEvent,
@@ -35,10 +35,10 @@ export const event = (district: string, id: string, atMs = NOW_MS): CityEvent =>
   ...told(district, atMs),
   id,
   kind: 'agreed',
-  text: 'something was agreed',
+  text: 'a command was committed',
 });
 
-/** Intersections at these points, in a row of streets. */
+/** Builds a map with intersections at the given points, linked in sequence. */
 export const map = (district: string, points: readonly [number, number][]): DistrictMap => ({
   ...told(district),
   intersections: points.map(([x, y], k) => ({ id: `x${k + 1}`, x, y })),
@@ -46,14 +46,16 @@ export const map = (district: string, points: readonly [number, number][]): Dist
 });
 
 interface Way {
-  /** Whose subject it is on, if not that of the district that it is about. */
+  /**
+   * The district whose subject carries the message. Defaults to the district named in the message.
+   */
   readonly on?: string;
-  /** It comes from the stream of this district, and not directly. */
+  /** The district whose stream stored the message. If omitted, the message is delivered live. */
   readonly from?: string;
   readonly nowMs?: number;
 }
 
-/** The summary, map or event as the centre gets it. */
+/** Wraps a summary, map or event in the delivery that the control centre receives. */
 export const delivered = (
   kind: 'summary' | 'map' | 'event',
   message: { readonly district: string; readonly id?: string },

@@ -1,7 +1,6 @@
 /**
- * Districts with gateways to their city: the centre has every event once, gaps are named, and lamps
- * show the same as without.
- *
+ * Simulates a district that is connected to a city through gateways. The control centre must
+ * receive every event once, gaps must be reported, and the gateways must not affect the lamps.
  * @module-tag long
  */
 import { expect, test } from 'vitest';
@@ -10,7 +9,8 @@ import type { JournalLine } from '../../../../protocol/journal/journal.ts';
 
 const MINUTE_MS = 60_000;
 
-const SEED = 'seed %i: nodes, gateways and servers fail, and the centre has every event once';
+const SEED =
+  'seed %i: the control centre receives every event once while nodes, gateways and servers fail';
 const run = async (seed: number) => {
   const heavy = { seed, nodes: 3, durationMs: 8 * MINUTE_MS, faults: 'heavy' as const };
   const { problems, violations, ...counts } = await simulateDistrictInCity(heavy);
@@ -22,7 +22,7 @@ const run = async (seed: number) => {
 test.each([1])(SEED, { timeout: 60_000 }, run);
 test.each([2, 3, 4, 5, 6, 7, 8, 9])(SEED, { tags: 'long', timeout: 60_000 }, run);
 
-test('lamps show the same, whether the district belongs to a city or not', async () => {
+test('the lamp sequence is the same whether or not the district belongs to a city', async () => {
   const lampsOf = async (isInCity: boolean) => {
     const lamps: JournalLine[] = [];
     const journal = (line: JournalLine) => void (line.kind === 'lamps' && lamps.push(line));

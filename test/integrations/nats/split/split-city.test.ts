@@ -1,4 +1,4 @@
-/** Proves that a city is cut into districts that stand alone, along its weakest streets. */
+/** Tests that a city is split into self-contained districts along its least important streets. */
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
@@ -31,15 +31,15 @@ const city = fileOf({
 });
 const { districts } = splitCity(city, 40);
 
-describe('districts of a town of 150 intersections, at most 40 each', () => {
-  test('have every intersection once, and about as many each', () => {
+describe('splitting 150 intersections into districts of at most 40', () => {
+  test('assigns every intersection to exactly one district, and balances the district sizes', () => {
     expect(districts.flatMap(idsIn).sort()).toEqual(idsIn(city).sort());
     const sizes = districts.map(({ intersections }) => intersections.length);
     expect(Math.max(...sizes)).toBeLessThanOrEqual(40);
     expect(Math.min(...sizes)).toBeGreaterThanOrEqual(25);
   });
 
-  test('stand alone: each passes its check, with its part of the plan', () => {
+  test('produces valid districts, each with its own part of the plan', () => {
     for (const district of districts) {
       expect(checkDistrict(district)).not.toHaveProperty('problems');
       expect(district.expect).toBe(district.intersections.length);
@@ -47,7 +47,7 @@ describe('districts of a town of 150 intersections, at most 40 each', () => {
     }
   });
 
-  test('are kept apart by their names, addresses and numbers', () => {
+  test('produces unique district names, discovery addresses and intersection numbers', () => {
     const different = (values: readonly unknown[]) => new Set(values).size === values.length;
     expect(different(districts.map(({ name }) => name))).toBe(true);
     expect(different(districts.map(({ discovery }) => discovery?.address))).toBe(true);
@@ -57,7 +57,7 @@ describe('districts of a town of 150 intersections, at most 40 each', () => {
     expect(numbers.sort((a = 0, b = 0) => a - b)).toEqual(idsIn(city).map((_, k) => k + 1));
   });
 
-  test('name each street that leads over a border on both sides', () => {
+  test('lists each border street in both districts that it connects', () => {
     const owners = new Map(districts.flatMap((one) => idsIn(one).map((id) => [id, one.name])));
     const links = districts.flatMap((one) => one.links ?? []);
     const borders = districts.flatMap(({ name, borders = [] }) =>
@@ -70,14 +70,14 @@ describe('districts of a town of 150 intersections, at most 40 each', () => {
     }
   });
 
-  test('are the same each time', () => {
+  test('is deterministic', () => {
     expect(splitCity(fileOf(city), 40).districts).toEqual(districts);
   });
 });
 
-test('a town on both sides of a river is cut at the bridges, wherever these are', () => {
+test('a city on both sides of a river is split at the bridge, even if the river is off-centre', () => {
   const whole = fileOf(town(100));
-  // The grid is ten wide: the river runs behind the fourth column.
+  // The grid has ten columns, and the river runs between the fourth and the fifth.
   const column = (id: string) => (Number(id.slice(1)) - 1) % 10;
   const isWest = (id: string) => column(id) < 4;
   const links = (whole.links ?? []).filter(
@@ -89,9 +89,9 @@ test('a town on both sides of a river is cut at the bridges, wherever these are'
   expect(halves.map(({ borders }) => borders?.length)).toEqual([2, 2]);
 });
 
-test('a corridor of wide streets stays whole where narrow ones can be cut', () => {
+test('a corridor of wide streets is not split if narrow streets can be cut instead', () => {
   const whole = fileOf(town(40));
-  // Seven wide; wide streets run from west to east.
+  // The grid has seven columns, and the wide streets run from west to east.
   const row = (id: string) => Math.floor((Number(id.slice(1)) - 1) / 7);
   const links = (whole.links ?? []).map((link) => ({
     ...link,
@@ -103,7 +103,7 @@ test('a corridor of wide streets stays whole where narrow ones can be cut', () =
   }
 });
 
-test('an intersection that several nodes share is never cut, and all its nodes are expected', () => {
+test('a shared intersection is never split, and its district expects all of its nodes', () => {
   const shared = fileOf(readDistrict(installed('districts/shared.json')));
   const parts = splitCity(shared, 1).districts;
   expect(parts).toHaveLength(shared.intersections.length);

@@ -1,4 +1,4 @@
-/** What the gateway for RSMP makes of lamps, sensors, numbers and plans. */
+/** Tests how the RSMP gateway maps lamps, sensors, component numbers and plans to RSMP values. */
 import { expect, test } from 'vitest';
 import {
   dayTables,
@@ -17,13 +17,13 @@ import { TrafficCounts } from '../../../../integrations/rsmp/gateway/traffic-cou
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';
 
-test('blocks of bits name numbers from the first one on', () => {
+test('a bit block sets and unsets numbers relative to its start number', () => {
   expect(readBits('3,4134,65;12,1,4')).toEqual({ set: [4, 5, 8, 15, 12], unset: [3, 9, 14] });
   expect(readBits('5,11')).toEqual({ set: [5, 6, 8], unset: [] });
-  expect(() => readBits('five')).toThrow(/"five" is not like/);
+  expect(() => readBits('five')).toThrow(/Invalid block "five"/);
 });
 
-test('ids are found again, and those of other sites are not', () => {
+test('component ids of the site are resolved, and unknown ids are not', () => {
   const named = { district: 'town', intersection: 'a1', number: 12 };
   const parts = { groups: new Set([1, 2]), detectors: new Set([1]) };
   const names = siteNames('KK+AG{number}=001', named, parts);
@@ -33,10 +33,12 @@ test('ids are found again, and those of other sites are not', () => {
     expect(names.componentOf(strange)).toBeUndefined();
   }
   const numbers = numbersOf(crossroads(2, 1));
-  expect(() => assertDistinct('KK=001', 'town', numbers)).toThrow(/several intersections one id/);
+  expect(() => assertDistinct('KK=001', 'town', numbers)).toThrow(
+    /several intersections the same id/,
+  );
 });
 
-test('flashing is ordered as long as the order stands, and until the lamps have left it', () => {
+test('flashing is reported as ordered during an override, as start-up after it, and otherwise as a failure', () => {
   const lamps = new LampPosition();
   const show = (NS: 'green' | 'red' | 'flashingAmber', EW: 'red' | 'dark', atMs: number) =>
     lamps.show({ NS, EW }, atMs);
@@ -68,7 +70,7 @@ const lane = (id: string, from: string) => ({
 const [place] = crossroads(1, 1).intersections;
 const groups = [lane('NS', 'north'), lane('EW', 'east')];
 
-test('vehicles are counted where they leave, in whole intervals', () => {
+test('vehicles are counted as they leave the lane, over complete intervals', () => {
   const logics = detectorLogics({ ...place!, groups }, { stopLines: new Map() });
   expect(logics).toMatchObject([
     { number: 1, of: 'north' },
@@ -92,11 +94,11 @@ test('vehicles are counted where they leave, in whole intervals', () => {
   const { startMs, byDetector } = counts.count(61_000, 60_000);
   expect(startMs).toBe(0);
   expect(byDetector.get(1)).toEqual({ vehicles: 0, occupancy: 0 });
-  // Of each vehicle two steps at the line: 8 and 4 m before it.
+  // Each vehicle occupies the stop line detector for two steps, at 8 m and 4 m from the line.
   expect(byDetector.get(2)).toMatchObject({ vehicles: 6, speedKmh: 36, occupancy: 20 });
 });
 
-test('the week has the hours of plans, and days alike share a table', () => {
+test('the week table is derived from plan hours, and identical days share a time table', () => {
   const plan = { cycleS: 60, intersections: [] };
   const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri'];
   const plans = [
@@ -111,7 +113,7 @@ test('the week has the hours of plans, and days alike share a table', () => {
   );
 });
 
-test('a priority request is received, activated and completed, each for a moment', () => {
+test('a priority request passes through received, activated and completed, and is then removed', () => {
   const requests = new PriorityRequests();
   requests.add('bus', 'NS', { nowMs: 0, etaS: 2 });
   const states: string[] = [];
@@ -125,7 +127,7 @@ test('a priority request is received, activated and completed, each for a moment
   expect(states).toEqual(['received', 'activated', 'completed', 'gone']);
 });
 
-test('time tables are ordered one by one, and days point to them', () => {
+test('time tables can be set individually and assigned to days, and malformed tables are rejected', () => {
   const before = { week: [1, 1, 1, 1, 1, 2, 2], tables: [{ number: 1, switches: [] }] };
   const days = withDayTables(before, '12-1-12-59,1-0-23-12, 1-2-07-30');
   expect(days && dayTables(days)).toBe('1-0-23-12,1-2-7-30,12-1-12-59');

@@ -1,4 +1,7 @@
-/** The file in which a site keeps what a control room has missed. */
+/**
+ * Tests the file in which an RSMP site persists its alarms and the messages that the supervisor has
+ * missed.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import { PlayedSite } from '../played-site.ts';
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-rsmp-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('is written when something changed, at most every five seconds, and at the end', async () => {
+test('the file is written after a change, at most every five seconds, and on shutdown', async () => {
   const complaints: string[] = [];
   const file = new MemoryFile(folder, 'KK+AG/1', (message) => complaints.push(message));
   expect(file.read()).toBeUndefined();
@@ -21,7 +24,7 @@ test('is written when something changed, at most every five seconds, and at the 
   expect(file.read()).toEqual({ alarms: [], missed: [] });
   const component = { kind: 'controller', number: 0 } as const;
   equipment.standing = [{ component, code: 'A0005', details: {}, isAcknowledged: false }];
-  await played.pass(100);
+  await played.advance(100);
   file.save(site, 12_000);
   expect(file.read()?.alarms).toEqual([]);
   file.save(site, 12_000, true);
@@ -32,10 +35,10 @@ test('is written when something changed, at most every five seconds, and at the 
   writeFileSync(path, '{"alarms":[{}],"missed":[]}');
   expect(file.read()).toBeUndefined();
   expect(complaints).toHaveLength(2);
-  expect(complaints[1]).toContain('is damaged');
+  expect(complaints[1]).toContain('is corrupt');
 });
 
-test('that cannot be written is reported once', async () => {
+test('a write failure is reported only once', async () => {
   const complaints: string[] = [];
   const file = new MemoryFile(join(folder, 'none'), 'x', (message) => complaints.push(message));
   const { site } = await connected();
@@ -46,5 +49,9 @@ test('that cannot be written is reported once', async () => {
 const connected = async () => {
   const played = new PlayedSite();
   await played.connect();
-  return { site: played.site, equipment: played.equipment, pass: (ms: number) => played.pass(ms) };
+  return {
+    site: played.site,
+    equipment: played.equipment,
+    advance: (ms: number) => played.pass(ms),
+  };
 };

@@ -1,4 +1,4 @@
-/** The file of security codes, and whoever guesses them. */
+/** Tests the security code file and the lockout after repeated wrong codes. */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,16 +14,18 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a file that others may read is refused, and so is one without both codes', () => {
+test('a file that other users can read, or that lacks one of the two codes, is rejected', () => {
   chmodSync(file, 0o640);
   expect(() => new SecurityCodes(file)).toThrow(`chmod 600 ${file}`);
   writeFileSync(file, '{"1": "secret"}');
   chmodSync(file, 0o600);
-  expect(() => new SecurityCodes(file)).toThrow(/^(?!.*secret).*must be like/);
-  expect(() => new SecurityCodes(folder)).toThrow(/cannot be read|is no file/);
+  expect(() => new SecurityCodes(file)).toThrow(
+    /^(?!.*secret).*must contain the two security codes/,
+  );
+  expect(() => new SecurityCodes(folder)).toThrow(/cannot be read|is not a security code file/);
 });
 
-test('a changed code stands in the file, which stays private', () => {
+test('a changed code is written to the file, which stays private', () => {
   const codes = new SecurityCodes(file);
   codes.change(2, 'three');
   expect(codes.refusal(2, 'two')).toBe('Incorrect security code');
@@ -32,13 +34,13 @@ test('a changed code stands in the file, which stays private', () => {
   expect(readFileSync(file, 'utf8')).toBe('{"1":"one","2":"three"}\n');
 });
 
-test('after five wrong codes in a row even the right one has to wait', () => {
+test('after five consecutive wrong codes, even the correct code is rejected for a minute', () => {
   let nowMs = 0;
   const codes = new SecurityCodes(file, () => nowMs);
   for (let k = 0; k < 4; k += 1) codes.refusal(1, 'guess');
   expect(codes.refusal(1, 'one')).toBeUndefined();
   for (let k = 0; k < 5; k += 1) codes.refusal(1, 'guess');
-  expect(codes.refusal(1, 'one')).toMatch(/wait a minute/);
+  expect(codes.refusal(1, 'one')).toMatch(/try again in one minute/);
   nowMs = 60_000;
   expect(codes.refusal(1, 'one')).toBeUndefined();
 });
