@@ -1,8 +1,7 @@
 /**
- * Bundles what would otherwise load slowly as hundreds of small modules: TypeBox, and the commands.
- * It runs after `tsc`, which emits the library module by module.
- *
- * Other packages stay external, so that an installation has one copy of each.
+ * Bundles TypeBox and the CLI, which would otherwise load slowly as hundreds of small modules. This
+ * step runs after `tsc`, which emits the library as individual modules. All other packages stay
+ * external, so that an installation has only one copy of each.
  */
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -13,7 +12,7 @@ const comments = { legal: true, annotation: false, jsdoc: false };
 
 rmSync('dist/bin', { recursive: true, force: true });
 
-/** Makes the commands import the TypeBox bundle that the library uses. */
+/** Makes the CLI import the same TypeBox bundle as the library. */
 const sharedTypeBox: Plugin = {
   name: 'shared-typebox',
   resolveId(source, importer = '') {
@@ -25,7 +24,8 @@ const sharedTypeBox: Plugin = {
 export default defineConfig([
   { input: 'protocol/typebox.ts', output: { file: 'dist/protocol/typebox.js', comments } },
   {
-    // `io-program` runs as a child process, and must be in the directory of the code that starts it.
+    // `io-program` runs as a child process and must be in the same directory as the code that
+    // spawns it.
     input: ['cli/greenwave.ts', 'runtime/io/io-program.ts'],
     platform: 'node',
     external: PACKAGE,

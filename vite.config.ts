@@ -1,13 +1,13 @@
 /**
- * Builds the web UI: `visualizer/` becomes a static site that works in any directory of a server.
- * It has two pages, one for a district and one for the control centre.
+ * Builds the web UI in `visualizer/` as a static site that can be served from any path. It has two
+ * pages, one for a district and one for the control centre.
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
 
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-/** Keeps the licence notices of dependencies. */
+/** Preserves the licence comments of dependencies in the bundle. */
 const output = { comments: { legal: true, annotation: false, jsdoc: false } };
 
 export default defineConfig({

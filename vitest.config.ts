@@ -1,13 +1,14 @@
 /**
- * Which tests run together, how many at once, and how long each may take.
- *
- * `npm test` runs the projects `virtual` and `smoke` without the tests that are tagged `long`.
- * `npm run test:all` runs everything.
+ * Defines the test projects with their concurrency and timeouts. `npm test` runs the `virtual` and
+ * `smoke` projects, excluding tests tagged `long`. `npm run test:all` runs all projects.
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 
-/** Real sockets, lamp drivers, a whole district and a browser: the few that every run includes. */
+/**
+ * Smoke tests, included in every run. They use real sockets, lamp drivers, a whole district and a
+ * browser.
+ */
 const smoke = [
   'test/cabinet/*-process.test.ts',
   'test/cabinet/refusals.test.ts',
@@ -15,48 +16,56 @@ const smoke = [
   'test/e2e/up.test.ts',
   'test/visualizer/browser/static.test.ts',
 ];
-/** Real processes, which mostly wait for lamps and for each other. */
+/**
+ * Tests with real processes, which spend most of their time waiting for lamp changes and for each
+ * other.
+ */
 const processes = ['test/e2e/**/*.test.ts', 'test/integrations/sumo/**/*-process.test.ts'];
 /**
- * Tests that measure time: each has both cores and a process to itself. Code that other tests ran
- * before is compiled otherwise, and then costs another share.
+ * Timing-sensitive tests. Each runs alone in a fresh process, because code that earlier tests have
+ * run is JIT-compiled differently, which distorts the measured ratios.
  */
 const alone = [
   'test/tools/admission-cost.test.ts',
   'test/e2e/{flood,output,page}.test.ts',
   'test/visualizer/browser/*.test.ts',
 ];
-/** Tests on hosts that are network namespaces. */
+/** Tests that use network namespaces as virtual hosts. */
 const network = ['test/network/**/*.test.ts'];
-/** Hours of further seeds, which `npm run test:seeds` runs (`vitest.long.config.ts`). */
+/**
+ * Simulations with additional seeds, which take hours. `npm run test:seeds` runs them with
+ * `vitest.long.config.ts`.
+ */
 const seeds = ['test/**/hours-*.test.ts'];
-/** Seeds and searches that are repeated with XState's own interpreter. */
+/** Seeded simulations and model checks that are repeated on XState's own interpreter. */
 const reference = [
   'test/simulation/stepper/interpreter-choice.test.ts',
   'test/simulation/scenarios/{run-seed,shared-seeds,scenarios}.test.ts',
   'test/simulation/model-checker/{election,electorate,event-order,genesis,lease,replica,rights,voters}.test.ts',
 ];
 /**
- * Simulated cities make much short-lived garbage, and no core is free to help with it. V8 would
- * spend more on optimising code than short tests win by it.
+ * V8 flags for simulations, which allocate many short-lived objects while no core is free for
+ * parallel garbage collection. Inlining is limited because optimisation would cost short tests more
+ * time than it saves.
  */
 const flags = [
   '--max-semi-space-size=64',
   '--single-threaded-gc',
   '--max-inlined-bytecode-size-cumulative=200',
 ];
-/** Bounds that two busy cores keep. */
+/** Timeouts that are sufficient on two heavily loaded cores. */
 const limits = { testTimeout: 60_000, hookTimeout: 60_000 };
 
 export default defineConfig({
   test: {
     tags: [
-      { name: 'long', description: 'left out by `npm test`, run by `npm run test:all`' },
-      { name: 'repeated', description: 'run by the project `reference` although it is long' },
+      { name: 'long', description: 'skipped by `npm test`, run by `npm run test:all`' },
+      { name: 'repeated', description: 'run by the `reference` project even if tagged `long`' },
     ],
     projects: [
       {
-        // What examples/project imports, where it is looked at without being packed and installed.
+        // Resolves the `greenwave` import in examples/project when it is tested without installing
+        // the package.
         resolve: {
           alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) },
         },
@@ -66,7 +75,8 @@ export default defineConfig({
           include: ['test/**/*.test.ts'],
           exclude: [...smoke, ...processes, ...alone, ...network, ...seeds],
           maxWorkers: 2,
-          // These tests are pure, and loading the same modules for each file would take half the time.
+          // These tests have no side effects and need no isolation. Reloading the same modules for
+          // each file would take half of the total time.
           isolate: false,
           execArgv: flags,
           sequence: { groupOrder: 0 },
@@ -89,7 +99,7 @@ export default defineConfig({
           ...limits,
           name: 'smoke',
           include: smoke,
-          // These processes mostly wait for lamps.
+          // Three workers fit on two cores because these tests mostly wait for lamp changes.
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
@@ -119,7 +129,7 @@ export default defineConfig({
           ...limits,
           name: 'network',
           include: network,
-          // These hosts mostly wait for lamps.
+          // Three workers fit on two cores because the virtual hosts mostly wait for lamp changes.
           maxWorkers: 3,
           provide: { rounds: { four: 2, shared: 2 } },
           sequence: { groupOrder: 4 },

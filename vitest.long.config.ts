@@ -1,4 +1,6 @@
-/** Runs that are too long for CI: `npm run test:seeds` and `npm run test:network:long`. */
+/**
+ * Test projects that take too long for CI: `npm run test:seeds` and `npm run test:network:long`.
+ */
 import { defineConfig } from 'vitest/config';
 
 export default defineConfig({

@@ -1,6 +1,7 @@
 /**
- * Setup of the `reference` project: turns `compiled` into a no-op, so that simulations and the model
- * checker run on XState's own interpreter. `interpreter-choice.test.ts` verifies the effect.
+ * Setup file of the `reference` test project. It replaces `compiled` with the identity function, so
+ * that simulations and the model checker run on XState's own interpreter.
+ * `interpreter-choice.test.ts` verifies that the replacement takes effect.
  */
 import { vi } from 'vitest';
 

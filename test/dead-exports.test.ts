@@ -1,5 +1,5 @@
 /**
- * knip finds no unused file, export or dependency.
+ * Runs knip to check that there are no unused files, exports or dependencies.
  *
  * @module-tag long
  */
@@ -10,12 +10,12 @@ import { ROOT } from './source-text.ts';
 
 const run = promisify(execFile);
 
-test('every file, export and dependency is used, or belongs to the library', async () => {
+test('every file, export and dependency is used or is part of the public API', async () => {
   const options = ['--no-progress', '--no-config-hints'];
   const found = await run('node_modules/.bin/knip', options, { cwd: ROOT }).then(
     ({ stdout }) => stdout,
     ({ stdout, stderr }: { stdout: string; stderr: string }) => stdout + stderr,
   );
   expect(found).toBe('');
-  // It needs four seconds of a processor, which may be busy.
+  // knip needs 4 s of CPU time; the timeout allows for a heavily loaded machine.
 }, 180_000);

@@ -1,4 +1,4 @@
-/** Each dependency has its reason in CONTRIBUTING.md, and nothing else is listed there. */
+/** Checks that CONTRIBUTING.md justifies every dependency and lists no other packages. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 const read = (name: string) =>
   readFileSync(fileURLToPath(new URL(`../${name}`, import.meta.url)), 'utf8');
 
-test('every dependency has a line with its reason, and every line a dependency', () => {
+test('CONTRIBUTING.md lists exactly the dependencies of package.json, each with a reason', () => {
   const { dependencies, devDependencies } = JSON.parse(read('package.json')) as Record<
     'dependencies' | 'devDependencies',
     Record<string, string>
@@ -17,7 +17,7 @@ test('every dependency has a line with its reason, and every line a dependency',
     .filter(([, , reason = '']) => reason.trim().length > 5)
     .flatMap(([, names = '']) => names.split(',').map((name) => name.trim()));
   const known = [...Object.keys(dependencies), ...Object.keys(devDependencies)];
-  // Packages of types come with their package.
+  // An `@types` package needs no separate justification.
   const wanted = known.filter((name) => !name.startsWith('@types/'));
   expect([...reasoned].sort()).toEqual([...wanted].sort());
 });

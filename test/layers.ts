@@ -1,14 +1,14 @@
 /**
- * The import rules between the top-level folders. `tidy.test.ts` enforces them, and
- * `docs/architecture.md` shows them.
+ * Import rules between the top-level directories. `tidy.test.ts` enforces them, and
+ * `docs/architecture.md` documents them.
  */
 
 interface Layer {
-  /** The folders that this one may import. */
+  /** Directories that this layer may import from. */
   readonly imports: readonly string[];
-  /** Single interface files of other folders that it may import. */
+  /** Individual interface files in other directories that this layer may import. */
   readonly ports?: readonly string[];
-  /** Set for folders that run in a browser: the only packages that they may import. */
+  /** The only packages that this layer may import. Set for layers that run in a browser. */
   readonly packages?: RegExp;
 }
 

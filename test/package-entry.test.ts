@@ -1,4 +1,7 @@
-/** The library exports the same objects that run here, each with its contract in a doc comment. */
+/**
+ * Checks that the package entry point exports the same objects that Greenwave uses internally, and
+ * that every export has a doc comment.
+ */
 import { readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -13,14 +16,14 @@ const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)
   ([, names = '', from = '']) =>
     names
       .split(',')
-      // A renamed export keeps its old name here: `declared as exported`.
+      // For a renamed export (`declared as exported`), use the declared name.
       .map((name) => name.trim().replace(/ as \w+$/, ''))
       .filter((name) => name !== '')
       .map((name) => ({ name, file: normalize(from) })),
 );
 
 describe('the package', () => {
-  test('exports the same node, city and machines that run here', () => {
+  test('exports the node factory, the simulation and the machines that are used internally', () => {
     expect(library.createNode).toBe(createNode);
     expect(library.createCity).toBe(createCity);
     const given = new Map<string, unknown>(Object.entries(library));
@@ -29,13 +32,13 @@ describe('the package', () => {
     }
   });
 
-  test.each(exported)('documents $name where it is declared ($file)', ({ name, file }) => {
+  test.each(exported)('has a doc comment on the declaration of $name ($file)', ({ name, file }) => {
     const text = readFileSync(join(ROOT, file), 'utf8');
     const kinds = '(?:const|let|class|function|interface|type)';
     const declared = new RegExp(`(\\*/\\n)?export (?:abstract )?${kinds} ${name}\\b`).exec(text);
     expect(declared, `${name} is declared in ${file}`).not.toBeNull();
-    // A machine is documented by the header of its file, which has nothing else.
+    // Each machine has its own file and is documented by the file header.
     const isSaid = declared?.[1] !== undefined || name.endsWith('Machine');
-    expect(isSaid, `${name} of ${file} has a doc comment`).toBe(true);
+    expect(isSaid, `${name} in ${file} has a doc comment`).toBe(true);
   });
 });

@@ -1,12 +1,16 @@
 /**
- * The page on safety names the tests of each step of its argument, and those tests exist.
+ * Checks that docs/safety.md lists tests for every step of the safety argument, and that those
+ * tests exist.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from './source-text.ts';
 
-/** A row of the table at the end of the page: step, file, title. */
+/**
+ * Matches a row of the test table in docs/safety.md and captures the step, the file and the test
+ * name.
+ */
 const ROW = /^\| (\d+) \| `(test\/[^`]+\.test\.ts)` \| "([^"]+)" \|$/gm;
 
 const page = readFileSync(join(ROOT, 'docs', 'safety.md'), 'utf8');
@@ -16,7 +20,7 @@ const named = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) 
   name,
 }));
 
-test('every step of the argument names its tests', () => {
+test('every step of the safety argument lists its tests', () => {
   const steps = [...page.matchAll(/^(\d+)\. /gm)].map(([, step]) => Number(step));
   expect(steps).toEqual(Array.from({ length: 37 }, (_, index) => index + 1));
   expect([...new Set(named.map(({ step }) => step))]).toEqual(steps);
@@ -26,12 +30,12 @@ test('every step of the argument names its tests', () => {
 test.each(named)('$file has the test "$name"', ({ file, name }) => {
   const path = join(ROOT, file);
   expect(existsSync(path)).toBe(true);
-  // As it stands in the source: in quotes of either kind.
+  // Search for the test name as a string literal with any kind of quotes.
   const text = readFileSync(path, 'utf8').replaceAll("\\'", "'");
   expect(["'", '"', '`'].some((quote) => text.includes(`${quote}${name}${quote}`))).toBe(true);
 });
 
-test('every test file on the page is one that a row names a test of', () => {
+test('every test file mentioned in docs/safety.md has a row in the test table', () => {
   const mentioned = [...page.matchAll(/`(test\/[^`]+)`/g)].map(([, file]) => file);
   expect(mentioned.filter((file) => !named.some((one) => one.file === file))).toEqual([]);
 });

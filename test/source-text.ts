@@ -1,7 +1,4 @@
-/**
- * Reads the source text of this repository: its files, with and without comments, and their
- * imports.
- */
+/** Reads the repository's source files, with and without comments, and extracts their imports. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
@@ -11,7 +8,7 @@ export interface Source {
   readonly path: string;
   readonly folder: string;
   readonly text: string;
-  /** The text without comments; `bare` also lacks everything in quotes. */
+  /** The source text without comments. In `bare`, string literals are also emptied. */
   readonly code: string;
   readonly bare: string;
 }
@@ -29,7 +26,7 @@ export const readFolder = (folder: string): Source[] =>
 
 export interface Import {
   readonly from: string;
-  /** A path from the root, or the name of a package. */
+  /** A path relative to the repository root, or a package name. */
   readonly to: string;
   readonly isLocal: boolean;
   readonly isType: boolean;

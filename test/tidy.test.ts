@@ -1,6 +1,6 @@
 /**
- * Rules for the source text: which folders may import which, what pure code must not use, and that
- * every event has a sender and a receiver.
+ * Enforces structural rules on the source code: the allowed imports between directories, the APIs
+ * that pure code must not use, and that every event has a sender and a receiver.
  */
 import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -14,31 +14,33 @@ import { LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
- * Facts that no machine and no effect receives, and who reads each in the journal or on the bus.
+ * Local events that no machine or effect actor handles, each with its consumer in the journal or on
+ * the event bus.
  */
 const FOR_THE_JOURNAL: Record<string, string> = {
-  'wire.refused': 'an operator: who was not heard, and why',
-  'wire.said': 'the page: an arrow begins here',
-  'wire.repeated': 'the page: a message that came twice',
-  'membership.refused': 'an operator: whose contract or version differs',
-  'membership.duplicate': 'the program, which ends: another node has this name',
-  'membership.outlived': 'the program, which begins a later life',
-  'merge.yielded': 'the program, which begins anew in another group',
-  'enrolment.enrolled': 'an operator: the district has agreed on this intersection',
-  'sensors.failed': 'an operator: a sensor is to be seen to',
-  'sensors.restored': 'an operator: it is believed again',
-  'detector.cleared': 'the page: a suspicion was wrong',
-  'replica.refused': 'an operator: what was proposed, and why not',
-  'lease.answered': 'whoever called `read` of the node',
-  'phases.changed': 'an operator, the page and bench: the stage and its reason',
-  'phases.doubted': 'an operator: adaptive control is not relied on for a while',
-  'holder.changed': 'whoever reads the journal of a shared intersection: whose green it is',
-  'phases.tell': 'an operator’s command, which watches the bus of its observer',
-  'node.alarms': 'greenwave status: what is wrong at each node',
-  'node.forecast': 'an operator’s command or a gateway, which asked for it',
-  'node.acknowledge': 'the list of alarms of each node',
+  'wire.refused': 'operators: the sender of a rejected message and the reason',
+  'wire.said': 'web UI: the start of a message arrow',
+  'wire.repeated': 'web UI: a duplicate message',
+  'membership.refused':
+    'operators: a peer with a different cluster configuration or protocol version',
+  'membership.duplicate': 'the node process, which exits because another node has the same id',
+  'membership.outlived': 'the node process, which restarts with a higher incarnation',
+  'merge.yielded': 'the node process, which restarts in another cluster',
+  'enrolment.enrolled': 'operators: the cluster has committed this intersection',
+  'sensors.failed': 'operators: a sensor needs maintenance',
+  'sensors.restored': 'operators: a sensor has recovered',
+  'detector.cleared': 'web UI: a suspected peer turned out to be alive',
+  'replica.refused': 'operators: a rejected proposal and the reason',
+  'lease.answered': 'the caller of the node’s `read` method',
+  'phases.changed': 'operators, web UI and benchmarks: the current stage and the reason for it',
+  'phases.doubted': 'operators: adaptive control is temporarily suspended',
+  'holder.changed': 'journal readers: the holder of the right of way at a shared intersection',
+  'phases.tell': 'operator commands, which subscribe to the event bus of their observer node',
+  'node.alarms': 'greenwave status: the active alarms of each node',
+  'node.forecast': 'the operator command or gateway that requested the forecast',
+  'node.acknowledge': 'the alarm list of each node',
 };
-/** Events that the wire actors of two nodes exchange: they never reach the bus. */
+/** Events that the `wire` actors of two nodes exchange directly. They never reach the event bus. */
 const OF_WIRES = ['wire.challenge', 'wire.proof'];
 const REQUESTS = [
   'wire.send',
@@ -60,7 +62,7 @@ const tests = readFolder('test');
 const all = [...sources, ...tests];
 const within = (...names: string[]) => sources.filter(({ folder }) => names.includes(folder));
 
-/** Whether a file is the package entry point of an integration, such as `greenwave/sumo`. */
+/** Returns true if a file is a subpath entry point of the package, such as `greenwave/sumo`. */
 const isEntryPoint = (path: string): boolean =>
   /^(integrations\/[^/]+|simulation\/stepper)\/index\.ts$/.test(path);
 
@@ -69,12 +71,12 @@ const imports = sources.flatMap((source) =>
 );
 
 describe('the layers', () => {
-  test('every source file was found and has a folder with a rule', () => {
+  test('are found by the source scan, with their imports', () => {
     expect(sources.length).toBeGreaterThan(70);
     expect(imports.length).toBeGreaterThan(300);
   });
 
-  test('are imported downwards only', () => {
+  test('import only from the layers below them', () => {
     const upwards = imports.filter(({ folder, to, isLocal }) => {
       if (!isLocal) return false;
       const { imports: allowed = [], ports = [] } = LAYERS[folder] ?? {};
@@ -84,15 +86,15 @@ describe('the layers', () => {
     expect(upwards.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('that run in a browser import no Node module, and only their listed packages', () => {
+  test('that run in a browser import only their listed packages and no Node.js modules', () => {
     const forbidden = imports.filter(
       ({ folder, to, isLocal }) => !isLocal && LAYERS[folder]?.packages?.test(to) === false,
     );
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('of the web UI import no Node module, and only the listed packages', () => {
-    // `server/` and `diagrams/` run in Node.js: one serves the UI, the other writes SVG files.
+  test('of the web UI import only the listed packages and no Node.js modules', () => {
+    // `server/` serves the web UI and `diagrams/` writes SVG files, so both run in Node.js.
     const runsInNode = (path: string) => /^visualizer\/(server|diagrams)\//.test(path);
     const packages = /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*)$/;
     const inBrowser = imports.filter(
@@ -105,17 +107,17 @@ describe('the layers', () => {
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('import TypeBox values through the one module that the build bundles', () => {
+  test('import TypeBox values only through the bundled module', () => {
     const direct = imports.filter(({ to, isType }) => /^typebox\b/.test(to) && !isType);
     expect([...new Set(direct.map(({ from }) => from))]).toEqual(['protocol/typebox.ts']);
   });
 
-  test('import Commander in cli alone', () => {
+  test('import Commander only in cli/ and tools/', () => {
     const users = imports.filter(({ to }) => to === 'commander').map(({ folder }) => folder);
     expect([...new Set(users)].filter((folder) => folder !== 'tools')).toEqual(['cli']);
   });
 
-  test('import files by a relative path that ends in .ts, and never in a circle', () => {
+  test('import local files with an explicit extension and have no import cycles', () => {
     expect(imports.filter(({ to, isLocal }) => isLocal && !/\.(tsx?|json|css)$/.test(to))).toEqual(
       [],
     );
@@ -127,7 +129,7 @@ describe('the layers', () => {
     expect(found.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('have no two folders that import each other, not even in a circle or for a type', () => {
+  test('have no import cycles between directories, even through type imports', () => {
     const links = new Map<string, Set<string>>();
     for (const { from, to, isLocal } of imports) {
       // No source file imports an entry point, so an entry point cannot be part of a cycle.
@@ -149,7 +151,7 @@ describe('the layers', () => {
     expect([...links.keys()].filter((folder) => reached(folder).has(folder))).toEqual([]);
   });
 
-  test('machines do not import each other; only machines/node.ts imports them', () => {
+  test('do not import one machine from another, except in machines/node.ts', () => {
     const files = new Set(
       within('machines')
         .filter(
@@ -167,8 +169,8 @@ describe('the layers', () => {
 });
 
 /**
- * The files of a circle of imports, if there is one. Type imports do not count, because they are
- * erased.
+ * Returns the files of an import cycle, or an empty array if there is none. Type imports are
+ * ignored because they are erased at compile time.
  */
 const ring = (): string[] => {
   const state = new Map<string, 'open' | 'done'>();
@@ -225,16 +227,16 @@ describe('pure code', () => {
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
-  test.each(['invoke', 'fromCallback'])('in machines uses %s in the supervisor only', (word) => {
+  test.each(['invoke', 'fromCallback'])('in machines uses %s only in the supervisor', (word) => {
     const found = within('machines').filter(({ code }) => new RegExp(`\\b${word}\\b`).test(code));
     expect(found.map(({ path }) => path)).toEqual(['machines/node.ts']);
   });
 
-  test('in actors and simulation reads the time only from the clock that it is given', () => {
+  test('in actors and simulation reads the time only from the injected clock', () => {
     const found = within('actors', 'simulation').filter(
       ({ code, path }) =>
         /\b(Math\.random|process\.)/.test(code) ||
-        // `compiled` warns about an untested version of XState.
+        // `compiled` logs a warning if the installed version of XState is untested.
         (path !== 'simulation/stepper/compiled-machine.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&
           /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),
@@ -246,7 +248,7 @@ describe('pure code', () => {
 describe('every file', () => {
   const pathsOf = (found: readonly Source[]) => found.map(({ path }) => path);
 
-  test('opens with a doc comment', () => {
+  test('starts with a doc comment', () => {
     const silent = all.filter(({ text }) => !/^(#!.*\n)?\/\*\*/.test(text));
     expect(pathsOf(silent)).toEqual([]);
   });
@@ -259,7 +261,7 @@ describe('every file', () => {
     expect(pathsOf(rest.filter(({ text }) => suppressed.test(text)))).toEqual([]);
   });
 
-  test('is named by a noun in kebab case, not by its kind', () => {
+  test('has a kebab-case name that is not generic', () => {
     const misnamed = all.filter(({ path }) => {
       if (isEntryPoint(path)) return false;
       const name = basename(path).replace(/(\.test)?\.tsx?$/, '');
@@ -287,7 +289,8 @@ describe('every event', () => {
   const heardBy = new Map<string, string[]>();
   const hears = (who: string, types: readonly string[]) => {
     for (const type of types) {
-      // A machine's own delays are not events of the bus.
+      // Ignore XState's internal events, such as delayed transitions, which are not sent over the
+      // event bus.
       if (!type.startsWith('xstate.')) heardBy.set(type, [...(heardBy.get(type) ?? []), who]);
     }
   };
@@ -303,7 +306,7 @@ describe('every event', () => {
     ),
   );
 
-  test('that is sent is declared, and received by a machine or effect, or meant for the journal', () => {
+  test('that is declared is either handled by a machine or effect actor, or listed as journal-only', () => {
     const unheard = known.filter(
       (type) => !heardBy.has(type) && FOR_THE_JOURNAL[type] === undefined,
     );
@@ -312,19 +315,19 @@ describe('every event', () => {
     expect(heardAfterAll).toEqual([]);
   });
 
-  test('that is received is declared, and sent by some machine or effect', () => {
+  test('that is handled is declared, and is sent by a machine or effect actor', () => {
     expect([...heardBy.keys()].filter((type) => !known.includes(type))).toEqual([]);
     expect(known.filter((type) => !said.has(type))).toEqual([]);
   });
 
-  test('is handled by other machines than the one that emits it', () => {
+  test('is handled only by machines other than the one that emits it', () => {
     const own = Object.entries(concerns).flatMap(([name, { events }]) =>
       events.filter((type) => type.startsWith(`${name}.`) && Object.hasOwn(facts, type)),
     );
     expect(own).toEqual([]);
   });
 
-  test('has a name that begins with its owner', () => {
+  test('has a type that is prefixed with the name of its owner', () => {
     const owners = [
       ...Object.keys(concerns),
       'wire',

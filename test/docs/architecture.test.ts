@@ -1,4 +1,4 @@
-/** The page on the architecture names folders and files that exist, and the imports that are allowed. */
+/** Checks docs/architecture.md against the source tree and the enforced import rules. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,7 +9,7 @@ const page = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code);
 
-test('the table of layers is the one that imports are held to', () => {
+test('the layer table matches the enforced import rules', () => {
   const rows = [...page.matchAll(/^\| `([a-z-]+)\/` \| .* \|([^|]*)\|$/gm)];
   const shown = rows.map(([, folder = '', imports = '']) => [folder, codeIn(imports).sort()]);
   const allowed = Object.entries(LAYERS).map(([folder, { imports, ports = [] }]) => [
@@ -19,7 +19,7 @@ test('the table of layers is the one that imports are held to', () => {
   expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(allowed));
 });
 
-test('every file and folder on the page exists', () => {
+test('every file and directory mentioned in architecture.md exists', () => {
   const paths = codeIn(page).filter((code) => /^[\w-]+\/[\w./-]*$/.test(code));
   expect(paths.length).toBeGreaterThan(80);
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);

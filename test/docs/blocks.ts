@@ -1,9 +1,12 @@
-/** Takes code out of pages, so that tests do what the pages say. */
+/** Extracts code blocks from the documentation, so that tests can run the documented examples. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../source-text.ts';
 
-/** The blocks of a page, seen from the root, in one language and in their order. */
+/**
+ * Returns the code blocks of the given language in a Markdown file, in document order. `page` is
+ * relative to the repository root.
+ */
 export const blocksOf = (page: string, language: string): string[] => {
   const text = readFileSync(join(ROOT, page), 'utf8');
   const blocks = text.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'));

@@ -1,4 +1,4 @@
-/** The commands that pages name are there, with the options that pages give them. */
+/** Checks that every command and option used in the documentation exists. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -12,7 +12,7 @@ const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
   readonly scripts: Readonly<Record<string, string>>;
 };
 
-/** What pages give as code, in a line or in a block, one command at a time. */
+/** Returns the inline code and code blocks of a Markdown file, split into individual commands. */
 const codeIn = (page: string): string[] => {
   const text = readFileSync(join(ROOT, page), 'utf8');
   const blocks = [...text.matchAll(/^```\w*\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block);
@@ -43,14 +43,14 @@ const called = pages.flatMap((page) =>
   }),
 );
 
-test('each command is a script of npm as well, and the manual names it', () => {
+test('every command has an npm script and is listed in docs/commands.md', () => {
   const manual = readFileSync(join(ROOT, 'docs/commands.md'), 'utf8');
   const names = commands.map((command) => command.name());
   expect(names.filter((name) => !scripts[name]?.includes('dist/bin/greenwave.js '))).toEqual([]);
   expect(names.filter((name) => !manual.includes(`greenwave ${name}`))).toEqual([]);
 });
 
-test('each command that a page gives is there, with its options', () => {
+test('every command and option used in the documentation exists', () => {
   expect(called.length).toBeGreaterThan(50);
   const wrong = called.filter(({ name, rest }) => {
     const command = commands.find((one) => one.name() === name || one.aliases().includes(name));
@@ -62,7 +62,7 @@ test('each command that a page gives is there, with its options', () => {
   expect(wrong.map(({ page, code }) => `${page}: ${code}`)).toEqual([]);
 });
 
-test('each script of npm that a page names is there', () => {
+test('every npm script mentioned in the documentation exists', () => {
   const named = pages.flatMap((page) =>
     codeIn(page).flatMap((code) => {
       const name = /^npm run ([\w:-]+)/.exec(code)?.[1];

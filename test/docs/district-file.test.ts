@@ -1,4 +1,4 @@
-/** The examples of docs/district-file.md are district files that pass every check. */
+/** Checks that the examples in docs/district-file.md are valid district files. */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { blocksOf } from './blocks.ts';
@@ -11,7 +11,10 @@ interface Named {
 const isNamed = (value: unknown): value is Named =>
   typeof value === 'object' && value !== null && 'id' in value;
 
-/** Adds an example to the first one: objects by their keys, lists of named things by their ids. */
+/**
+ * Deep-merges an example into the base example. Objects are merged by key, and arrays of objects by
+ * `id`.
+ */
 const added = (before: unknown, more: unknown): unknown => {
   if (Array.isArray(before) && Array.isArray(more) && more.every(isNamed)) {
     const known = before as readonly Named[];
@@ -23,7 +26,7 @@ const added = (before: unknown, more: unknown): unknown => {
   }
   if (Array.isArray(more) || typeof more !== 'object' || more === null) return more;
   const { node, ...rest } = (before ?? {}) as Readonly<Record<string, unknown>>;
-  // `nodes` takes the place of `node`.
+  // If the example sets `nodes`, that field replaces `node`.
   const base = 'nodes' in more || node === undefined ? rest : { node, ...rest };
   const keys = Object.entries(more).map(([key, value]) => [key, added(base[key], value)]);
   return { ...base, ...Object.fromEntries(keys) };
@@ -33,6 +36,9 @@ test('the first example is a complete district file', () => {
   expect(checkDistrict(JSON.parse(first))).toHaveProperty('district');
 });
 
-test.each(additions)('the first example with this added is one too: %s', (text) => {
-  expect(checkDistrict(added(JSON.parse(first), JSON.parse(text)))).toHaveProperty('district');
-});
+test.each(additions)(
+  'the first example stays valid when this fragment is merged into it: %s',
+  (text) => {
+    expect(checkDistrict(added(JSON.parse(first), JSON.parse(text)))).toHaveProperty('district');
+  },
+);

@@ -1,4 +1,7 @@
-/** The how-tos do what they say: their files are taken, and their code is that of the example. */
+/**
+ * Tests the how-to guides: their district files are valid, and their code matches the example
+ * project.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +20,7 @@ const districtIn = (value: unknown): District => {
   return (checked as { district: District }).district;
 };
 
-test('the seventh intersection joins the six, and all seven agree and keep the rules', async () => {
+test('a seventh intersection joins the cluster of six without violating an invariant', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-how-to-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(ROOT, 'districts'), join(folder, 'districts'), { recursive: true });
@@ -54,7 +57,7 @@ test('the seventh intersection joins the six, and all seven agree and keep the r
   expect(lit.size).toBe(7);
 });
 
-test('the code of the lamp driver is that of the example, word for word', () => {
+test('the code in docs/lamp-driver.md is identical to that of the example project', () => {
   const [relays, lamps] = blocksOf('docs/lamp-driver.md', 'ts');
   const example = (name: string) => readFileSync(join(ROOT, 'examples/project', name), 'utf8');
   expect(relays).toBe(example('relays.ts'));

@@ -14,7 +14,10 @@ export interface LibraryExample {
 
 export const libraryPage = readFileSync(join(ROOT, 'docs/library.md'), 'utf8');
 
-/** A section has one example: a `ts` block that is directly followed by a `text` block. */
+/**
+ * Each section has at most one example: a `ts` block directly followed by a `text` block with its
+ * output.
+ */
 export const libraryExamples: readonly LibraryExample[] = libraryPage
   .split(/^## /m)
   .flatMap((section) => {

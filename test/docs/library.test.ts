@@ -1,6 +1,6 @@
 /**
- * Checks that the docs show no library call outside the programs that `test/e2e/package.test.ts`
- * compiles and runs against the installed package.
+ * Checks that every library call in the documentation is part of a program that
+ * `test/e2e/package.test.ts` compiles and runs against the installed package.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const projectSources = readdirSync(join(ROOT, 'examples/project'))
   .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
 const testedSources = [...libraryExamples.map(({ source }) => source), ...projectSources];
 
-/** The example of compiled-machines.md is tested with the stepper. */
+/** Excludes compiled-machines.md, whose example is covered by the stepper's tests. */
 const pages = readdirSync(join(ROOT, 'docs'))
   .filter((file) => file.endsWith('.md') && file !== 'compiled-machines.md')
   .map((file) => `docs/${file}`);

@@ -1,10 +1,16 @@
-/** Links of the pages lead to what is there, in a clone and in the packed package. */
+/**
+ * Checks that the relative links in the documentation resolve, both in a Git clone and in the npm
+ * package.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../source-text.ts';
 
-/** What package.json packs. Sources are not packed, so pages name them as code and not as links. */
+/**
+ * Paths included in the npm package. Source files are not included, so the documentation must refer
+ * to them in code spans instead of links.
+ */
 const PACKED =
   /^(README|CHANGELOG|CONTRIBUTING|LICENSE)|^(docs|districts|examples|systemd|protocol\/schema)(\/|$)/;
 
@@ -15,7 +21,7 @@ const pages = [
     .map((name) => join('docs', name)),
 ];
 
-/** As GitHub names the place of a heading. */
+/** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>
   heading
     .trim()
@@ -28,7 +34,7 @@ const anchorsIn = (file: string): string[] =>
     anchorOf(heading),
   );
 
-test.each(pages)('every link of %s leads somewhere', (page) => {
+test.each(pages)('every relative link in %s resolves', (page) => {
   const text = readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
   const lost = links.filter((link) => {

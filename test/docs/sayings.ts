@@ -1,6 +1,8 @@
-/** Reads texts out of source code: what stands in quotes, with … for what is filled in. */
+/** Extracts string literals from source code. Template interpolations are replaced with "…". */
 
-/** The arguments of a call whose first begins at `start`, as source text. */
+/**
+ * Returns the source text of a call's argument list. `start` is the offset of the first argument.
+ */
 export const argumentsAt = (code: string, start: number): string => {
   let depth = 1;
   let at = start;
@@ -14,7 +16,9 @@ export const argumentsAt = (code: string, start: number): string => {
   return code.slice(start, at - 1);
 };
 
-/** All texts in a piece of code; those that are joined by + are one. */
+/**
+ * Returns all string literals in `code`. Literals concatenated with `+` are returned as one string.
+ */
 export const textsIn = (code: string): string[] => {
   const texts: string[] = [];
   let isJoined = false;
@@ -33,7 +37,7 @@ export const textsIn = (code: string): string[] => {
   return texts;
 };
 
-/** Where the text that opens at `start` closes. */
+/** Returns the offset of the closing quote of the string literal that opens at `start`. */
 const endOfText = (code: string, start: number): number => {
   const quote = code[start];
   for (let at = start + 1; at < code.length; at += 1) {
@@ -44,7 +48,9 @@ const endOfText = (code: string, start: number): number => {
   return code.length;
 };
 
-/** Where what is filled in at `start` ends: at its closing brace. */
+/**
+ * Returns the offset of the closing brace of the interpolation whose expression begins at `start`.
+ */
 const endOfFilling = (code: string, start: number): number => {
   let depth = 1;
   for (let at = start; at < code.length; at += 1) {

@@ -1,6 +1,6 @@
 /**
- * A city of real processes: each district has a host of its own, with a NATS server, a gateway, one
- * node and its lamp driver, and the centre is a host, too.
+ * Runs a city as real processes in network namespaces. Each district has its own host with a NATS
+ * server, a gateway, one node and its lamp driver. The control centre runs on a separate host.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,7 +26,7 @@ const CLOCKS = { monotonicAheadS: 0 };
 export class CityHosts {
   readonly districts: readonly DistrictFile[];
   readonly network: Network;
-  /** What the lamps of each district have shown. */
+  /** Recorded lamp changes, by district name. */
   readonly lamps = new Map<string, Extract<JournalLine, { kind: 'lamps' }>[]>();
   readonly gateways = new Map<string, Process>();
   centre: Process | undefined;
@@ -56,7 +56,7 @@ export class CityHosts {
     this.#folder = folder;
   }
 
-  /** Starts the NATS server of a host with what it has stored. */
+  /** Starts the NATS server of a host, reusing its existing store directory. */
   async startServer(host: string): Promise<void> {
     const folder = join(this.#folder, `nats-${host}`);
     mkdirSync(folder, { recursive: true });
@@ -80,7 +80,7 @@ leafnodes { ${leaves} }
 
   async killServer(host: string): Promise<void> {
     const server = this.#servers.get(host);
-    // \`ip netns exec\` becomes the server.
+    // `ip netns exec` replaces itself with the server process, so the signal reaches the server.
     server?.kill('SIGKILL');
     if (server && server.exitCode === null) await once(server, 'exit');
   }
@@ -89,7 +89,10 @@ leafnodes { ${leaves} }
     this.centre = this.#start('hub', ['centre', '--nats', URL_HERE, '--json']);
   }
 
-  /** Gives the server of a district a disk that is full soon. Call it before it has stored anything. */
+  /**
+   * Restarts a district's NATS server on a small, empty tmpfs that soon fills up. Call it before
+   * the server has stored any data.
+   */
   async giveSmallDisk(host: string, kilobytes: number): Promise<void> {
     await this.killServer(host);
     const folder = join(this.#folder, `nats-${host}`);
@@ -98,7 +101,7 @@ leafnodes { ${leaves} }
     await this.startServer(host);
   }
 
-  /** Everything in a stream of a host’s server, as JSON. */
+  /** Returns all messages of a stream on a host's NATS server, parsed as JSON. */
   async contentOf<T>(host: string, stream: string): Promise<T[]> {
     const [command = '', ...more] = this.network.enter(host, CLOCKS);
     const { stdout } = await execute(
@@ -112,7 +115,10 @@ leafnodes { ${leaves} }
       .map((line) => JSON.parse(line) as T);
   }
 
-  /** Publishes wrong and forged messages to every subject, from the centre. Resolves at its end. */
+  /**
+   * Publishes malformed and forged messages to every subject from the control centre's host.
+   * Resolves when all have been sent.
+   */
   async lie(): Promise<void> {
     const [command = '', ...more] = this.network.enter('hub', CLOCKS);
     const names = this.districts.map(({ name }) => name);

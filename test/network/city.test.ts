@@ -1,6 +1,7 @@
 /**
- * Ten districts and their centre, each on a host of its own, while cables, servers and disks fail.
- * Lamps do not notice, and the centre has every event once in the end.
+ * Runs ten districts and a control centre on separate hosts while links, NATS servers and disks
+ * fail. The lamps must be unaffected, and the centre must eventually receive every event exactly
+ * once.
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -14,9 +15,9 @@ import { SEED } from './rounds.ts';
 
 const DISTRICTS = 10;
 
-/** The cycle takes 9 s. */
+/** Maximum interval between two greens. The signal cycle is 9 s long. */
 const GREEN_MS_MAX = 25_000;
-const about = 'a city whose cables, servers and disks fail';
+const about = 'a city with link, server and disk failures';
 
 const canMount = (): boolean => {
   try {
@@ -32,7 +33,11 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
   beforeAll(async () => {
     city = await CityHosts.open(DISTRICTS, SEED);
     for (const gateway of city.gateways.values()) {
-      await gateway.until('its district', () => /is found/.test(gateway.stdout), 120_000);
+      await gateway.until(
+        'the discovery of its district',
+        () => /discovered district/.test(gateway.stdout),
+        120_000,
+      );
     }
   }, 300_000);
   afterAll(() => city?.close(), 60_000);
@@ -40,7 +45,9 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
   const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
   const names = () => city.districts.map(({ name }) => name);
 
-  /** The lamps of every district change as its program says, from now until `act` is over. */
+  /**
+   * Runs `act` and asserts that the lamps of every district keep cycling safely in the meantime.
+   */
   const lampsGoOn = async (act: () => Promise<void>) => {
     const before = new Map(names().map((name) => [name, city.lamps.get(name)?.length ?? 0]));
     const sinceMs = performance.now();
@@ -62,7 +69,7 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     }
   };
 
-  /** Waits until the centre has every event that the districts have, each once. */
+  /** Waits until the control centre has every event of the given districts exactly once. */
   const centreHasAll = async (districts: readonly string[]) => {
     const idsIn = async (host: string, stream: string) =>
       (await city.contentOf<CityEvent | LogPart>(host, stream))
@@ -86,7 +93,7 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     }
   };
 
-  test('a district that is cut off for a minute tells everything afterwards', async () => {
+  test('a district that is disconnected for a minute delivers all its events afterwards', async () => {
     await lampsGoOn(async () => {
       await city.network.pull('d1');
       await pause(60_000);
@@ -95,7 +102,7 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     await centreHasAll(names());
   }, 300_000);
 
-  /** For some seconds the centre works only a thirtieth of the time. */
+  /** Throttles the control centre to 3 % of its running time for the given number of seconds. */
   const slowCentre = async (seconds: number) => {
     for (let second = 0; second < seconds; second += 1) {
       city.centre?.signal('SIGSTOP');
@@ -105,7 +112,7 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     }
   };
 
-  test('the centre’s server is restarted, and the centre is slow', async () => {
+  test('no event is lost when the centre’s NATS server restarts and the centre is slow', async () => {
     await lampsGoOn(async () => {
       city.centre?.signal('SIGSTOP');
       await city.killServer('hub');
@@ -116,8 +123,8 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     await centreHasAll(names());
   }, 300_000);
 
-  test('the disk of a district’s server is full', async (test) => {
-    if (!canMount()) test.skip('this user may not mount a file system');
+  test('the lamps keep cycling when the disk of a district’s NATS server is full', async (test) => {
+    if (!canMount()) test.skip('this user is not permitted to mount a file system');
     await lampsGoOn(async () => {
       await city.giveSmallDisk('d2', 64);
       await pause(10_000);
@@ -125,11 +132,11 @@ describe.skipIf(isSkipped(about, missingForHosts) || !hasNats(about))(about, () 
     await centreHasAll(names().filter((name) => name !== 'd2'));
   }, 300_000);
 
-  test('whoever lies to all districts changes no lamp', async () => {
+  test('forged messages to all districts do not affect the lamps', async () => {
     await lampsGoOn(() => city.lie());
   }, 300_000);
 
-  test('the centre is gone for good', async () => {
+  test('the lamps keep cycling when the centre’s NATS server fails permanently', async () => {
     await lampsGoOn(async () => {
       await city.killServer('hub');
       await pause(GREEN_MS_MAX);

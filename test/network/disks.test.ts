@@ -1,6 +1,7 @@
 /**
- * Disks that are lost, truncated or set back, and a second copy of a node. No lamps conflict, the
- * lamps of running nodes go on, and a node that returns takes part again.
+ * Tests lost, truncated and rolled-back disks, and a second instance of a node. No conflicting
+ * lamps may be lit, the lamps of running nodes must keep cycling, and a restarted node must rejoin
+ * the cluster.
  */
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +9,8 @@ import { expect } from 'vitest';
 import { machineMs } from './lamp-record.ts';
 import { scenarios } from './scenarios.ts';
 
-scenarios('disks that fail', ['shared', 'own'], ({ scenario }) => {
-  scenario('a second copy beside a stopped node takes its place', async (testbed) => {
+scenarios('disk failures', ['shared', 'own'], ({ scenario }) => {
+  scenario('a second instance with an empty disk replaces a suspended node', async (testbed) => {
     const { cluster } = testbed;
     const [node = ''] = testbed.others(testbed.leader);
     testbed.expectLampsOf(testbed.others(node));
@@ -21,13 +22,17 @@ scenarios('disks that fail', ['shared', 'own'], ({ scenario }) => {
     cluster.loseDisk(node);
     const sinceMs = machineMs();
     cluster.start(node);
-    await testbed.expectRecovery('a second copy with an empty disk', cluster.nodes, sinceMs);
+    await testbed.expectRecovery(
+      'second instance started with an empty disk',
+      cluster.nodes,
+      sinceMs,
+    );
     former.signal('SIGCONT');
     expect(await former.ended()).toBe(3);
-    await testbed.heal('… and the first let go on');
+    await testbed.heal('… and first instance resumed');
   });
 
-  scenario('a node comes back with the disk it had some time ago', async (testbed) => {
+  scenario('a node rejoins after its disk is rolled back to an earlier state', async (testbed) => {
     const { cluster } = testbed;
     const [node = '', other = ''] = testbed.others(testbed.leader);
     const copy = join(cluster.folder, 'copy');
@@ -35,19 +40,19 @@ scenarios('disks that fail', ['shared', 'own'], ({ scenario }) => {
     cpSync(cluster.dataOf(node), copy, { recursive: true });
     cluster.signal(node, 'SIGCONT');
     const { commit } = cluster.watch(node);
-    // Another node leaves and returns, so that the log grows.
+    // Restart another node to make the log grow.
     testbed.expectLampsOf(testbed.others(other));
     await cluster.end([other], 'SIGTERM');
-    await testbed.heal('a node left and came back');
+    await testbed.heal('node left and rejoined');
     expect(cluster.watch(node).commit).toBeGreaterThan(commit);
     testbed.expectLampsOf(testbed.others(node));
     await cluster.end([node]);
     rmSync(cluster.dataOf(node), { recursive: true });
     cpSync(copy, cluster.dataOf(node), { recursive: true });
-    await testbed.heal('disk set back, node restarted');
+    await testbed.heal('disk rolled back, node restarted');
   });
 
-  scenario('a node comes back with a disk that lost its last writes', async (testbed) => {
+  scenario('a node rejoins after its disk has lost the most recent writes', async (testbed) => {
     const { cluster } = testbed;
     const [node = ''] = testbed.others(testbed.leader);
     testbed.expectLampsOf(testbed.others(node));
@@ -55,10 +60,10 @@ scenarios('disks that fail', ['shared', 'own'], ({ scenario }) => {
     const [log = ''] = readdirSync(cluster.dataOf(node)).filter((name) => name.endsWith('.log'));
     const file = join(cluster.dataOf(node), log);
     truncateSync(file, Math.floor(statSync(file).size * 0.6));
-    await testbed.heal('last writes of a disk lost, node restarted');
+    await testbed.heal('most recent writes lost, node restarted');
   });
 
-  scenario('a node comes back without its disk, and its clock was set back', async (testbed) => {
+  scenario('a node rejoins after its disk is lost and its clock is set back', async (testbed) => {
     const { cluster } = testbed;
     const [node = ''] = testbed.others(testbed.leader);
     testbed.expectLampsOf(testbed.others(node));

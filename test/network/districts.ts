@@ -1,7 +1,7 @@
 /**
- * The districts in which faults are tested: five nodes with one intersection each, and five or four
- * nodes that share one intersection, where each approach has its own node, host and cabinet. The
- * same scenarios run in all of them.
+ * The districts used for fault injection. In one, five nodes control one intersection each. In the
+ * others, five or four nodes share one intersection, and each approach has its own node, host and
+ * cabinet. The same scenarios run in all of them.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { crossroads } from '../e2e/crossroads.ts';
@@ -14,13 +14,15 @@ export interface Kind {
   readonly name: string;
   readonly district: DistrictFile;
   readonly nodes: readonly string[];
-  /** Whether greens need a granted right of way. */
+  /** True if a green requires a granted right of way. */
   readonly isShared: boolean;
-  /** The nodes whose lamps have to go on if only nodes on the same side can reach each other. */
+  /**
+   * Returns the nodes whose lamps must keep cycling when the network is partitioned into `sides`.
+   */
   readonly goOn: (sides: readonly (readonly string[])[]) => string[];
 }
 
-/** Short greens, so that a missing one is noticed soon. */
+/** Creates a district with short greens, so that a missing green is detected quickly. */
 const crossroadsOfShortGreens = (): DistrictFile => {
   const district = crossroads(NODES.length, PORT, 'own');
   return {
@@ -33,9 +35,9 @@ const crossroadsOfShortGreens = (): DistrictFile => {
   };
 };
 
-/** A node that serves a whole intersection does not depend on others. */
+/** Each node controls a whole intersection, so its lamps do not depend on other nodes. */
 export const ownIntersections: Kind = {
-  name: 'five nodes with an intersection each',
+  name: 'five nodes with one intersection each',
   district: crossroadsOfShortGreens(),
   nodes: NODES,
   isShared: false,
@@ -51,7 +53,7 @@ const approach = (id: string) => ({
   redClearanceS: 0.5,
 });
 
-/** North, south and a fifth road have green together, and so do east and west. */
+/** A five-way intersection with two stages: north, south and the fifth road, then east and west. */
 const fiveRoads: Intersection = {
   id: 'five-roads',
   nodes: { N: 'n1', S: 'n2', E: 'n3', W: 'n4', F: 'n5' },
@@ -77,12 +79,12 @@ const fiveRoads: Intersection = {
 
 const contract = {
   discovery: { port: PORT },
-  // The lowest values that the contract permits, because a node without a disk has to wait for a
-  // horizon.
+  // Use the lowest values that the cluster configuration allows, because a node that has lost its
+  // disk must wait for `rightHorizonMs`.
   timing: { electionTimeoutMs: 2500, rightHorizonMs: 16_000 },
 };
 
-/** At a shared intersection no right of way is granted without a majority of its nodes. */
+/** Five nodes share one intersection. Granting a right of way requires a majority of them. */
 export const sharedIntersection: Kind = {
   name: 'five nodes that share one intersection',
   district: {
@@ -100,8 +102,8 @@ const { F: _, ...fourNodes } = fiveRoads.nodes ?? {};
 const isOfFour = (group: string): boolean => Object.hasOwn(fourNodes, group);
 
 /**
- * North and south have green together, and so do east and west. If one node fails, all three others
- * are needed for a majority.
+ * Four nodes share an intersection with a north-south and an east-west stage. If one node fails, a
+ * majority requires all three remaining nodes.
  */
 export const fourApproaches: Kind = {
   name: 'four nodes that share one intersection',
@@ -128,7 +130,7 @@ export const fourApproaches: Kind = {
   goOn: (sides) => [...(sides.find((side) => side.length > 2) ?? [])],
 };
 
-/** By the names that a test run uses. */
+/** The district variants, keyed by the names used in test files and in the Vitest configuration. */
 export const kinds: Readonly<Record<string, Kind>> = {
   own: ownIntersections,
   shared: sharedIntersection,

@@ -1,11 +1,11 @@
 /**
- * A pipe between a node and its lamp driver that can be held. While it is held, it keeps what the
- * node sends, as the buffers of a stopped or overloaded host do.
+ * A proxy between a node and its lamp driver that can be paused. While paused, it buffers the
+ * node's output, as the socket buffers of a suspended or overloaded host would.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
 export class HeldPipe {
-  /** The lines that are held. */
+  /** Lines buffered since `hold` was called. */
   held: string[] = [];
   readonly #server: Server;
   readonly #calls = new Set<Socket>();
@@ -29,7 +29,7 @@ export class HeldPipe {
     this.#isHeld = true;
   }
 
-  /** Passes on what was held, in order. */
+  /** Forwards the buffered data in order and resumes normal forwarding. */
   release(): void {
     this.#isHeld = false;
     this.held = [];
@@ -59,7 +59,7 @@ export class HeldPipe {
     const ends = [node, driver];
     for (const end of ends) {
       this.#calls.add(end);
-      end.on('error', () => {}); // The event `close` follows.
+      end.on('error', () => {}); // A `close` event always follows and does the cleanup.
       end.on('close', () => {
         this.#calls.delete(end);
         this.#to.delete(flush);

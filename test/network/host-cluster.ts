@@ -1,6 +1,7 @@
 /**
- * A cluster of real processes. Each node runs on a host of its own, with its lamp driver beside it.
- * The clocks of the hosts always differ by minutes and days, because nothing may depend on them.
+ * A cluster of real processes. Each node runs with its lamp driver on a separate host (a network
+ * namespace). The hosts' wall clocks differ by minutes and their monotonic clocks by days, because
+ * no behaviour may depend on synchronised clocks.
  */
 
 import { EventEmitter, once } from 'node:events';
@@ -19,22 +20,25 @@ import { NodeState } from './node-state.ts';
 import { realTimePriority } from './prerequisites.ts';
 
 const wallClock = fileURLToPath(new URL('./wall-clock.mjs', import.meta.url));
-/** Generous, because test machines are busy. Every wait ends as soon as its condition is met. */
+/**
+ * Default timeout for waits. It is generous because test machines may be overloaded; a wait ends as
+ * soon as its condition is met.
+ */
 const WAIT_MS_MAX = 90_000;
-/** The committed commands that the recorder needs. */
+/** Kinds of committed command that the recorder needs as input. */
 const RECORDED_COMMANDS = ['timescale.open', 'right.grant', 'right.release'];
-/** A host without a node, from which the cluster is observed. */
+/** Name of the host that runs no node and is used to observe the cluster. */
 const OBSERVER = 'observer';
 
-/** How far the time of day is set back when a disk is lost. */
+/** Amount by which a host's wall clock is set back when its disk is lost. */
 const SET_BACK_MS = 600_000;
-/** From minutes behind to minutes ahead. */
+/** Returns the wall clock offset of a host, which ranges from minutes behind to minutes ahead. */
 const wallAheadOf = (host: number): number => (host - 2) * 157_000;
 
-/** A process that runs a node, with the state that its journal shows. */
+/** A node's process, its data directory and the state derived from its journal. */
 type Incarnation = Pick<Host, 'process' | 'watch' | 'data'>;
 
-/** A host, with what runs on it. */
+/** A host with its node and lamp driver processes. */
 interface Host {
   readonly node: string;
   clocks: Clocks;
@@ -45,7 +49,10 @@ interface Host {
   watch: NodeState;
   data: string;
   copies: number;
-  /** When its driver last lit a green, on the machine's clock. */
+  /**
+   * Time at which the host's lamp driver last reported a green, on the test machine's monotonic
+   * clock.
+   */
   greenMs: number;
 }
 
@@ -56,9 +63,9 @@ export class HostCluster {
   readonly record: LampRecord;
   readonly #hosts = new Map<string, Host>();
   readonly #news = new EventEmitter();
-  /** The district file with which nodes are started. */
+  /** Path of the district file that nodes are started with. */
   #file: string;
-  /** Nodes on different hosts need a key. */
+  /** Path of the district key, which is required when nodes run on different hosts. */
   readonly #keyFile: string;
 
   static async open(kind: Kind, seed: number): Promise<HostCluster> {
@@ -89,7 +96,7 @@ export class HostCluster {
     return this.kind.nodes;
   }
 
-  /** Starts a node on its present disk. */
+  /** Starts a node with its current data directory. */
   start(node: string): Process {
     const host = this.#host(node);
     const watch = new NodeState();
@@ -106,8 +113,8 @@ export class HostCluster {
   }
 
   /**
-   * Starts a second copy of a node on a disk of its own, as a supervisor does that takes the first
-   * one for dead.
+   * Starts a second instance of a node with a separate data directory, like a process supervisor
+   * that considers the first instance dead.
    */
   startCopy(node: string): { former: Process; copy: Process; left: () => void } {
     const host = this.#host(node);
@@ -117,28 +124,35 @@ export class HostCluster {
     host.data = `${before.data}-copy-${host.copies}`;
     this.#resetWallClock(node);
     const copy = this.start(node);
-    /** Call it when one copy has ended. The other one then counts as the node. */
+    /**
+     * Makes the surviving instance the host's current node. Call it after one instance has exited.
+     */
     const left = () => {
       if (copy.code !== undefined) Object.assign(host, before);
     };
     return { former, copy, left };
   }
 
-  /** Leaves a stopped process alone, so that another can be started beside it. */
+  /**
+   * Stops tracking a node's suspended process and returns it, so that a second instance can be
+   * started.
+   */
   abandonStopped(node: string): Process {
     const host = this.#host(node);
     const { process } = host;
-    if (!process) throw new Error(`${node} does not run`);
+    if (!process) throw new Error(`${node} is not running`);
     host.process = undefined;
     return process;
   }
 
-  /** Sends a signal to the node alone. Its lamp driver goes on. */
+  /** Sends a signal to the node's process only. Its lamp driver keeps running. */
   signal(node: string, name: NodeJS.Signals): void {
     this.#host(node).process?.signal(name);
   }
 
-  /** Ends nodes, by default with no time for a goodbye. */
+  /**
+   * Terminates nodes and waits for them to exit. The default signal allows no graceful shutdown.
+   */
   async end(nodes: readonly string[], name: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     for (const node of nodes) {
       this.signal(node, name);
@@ -151,12 +165,15 @@ export class HostCluster {
     }
   }
 
-  /** Cuts the power of all hosts, and restores it to all cabinets. */
+  /**
+   * Simulates a power failure: kills all nodes and lamp drivers, then restarts only the lamp
+   * drivers.
+   */
   async cutPower(): Promise<void> {
     for (const node of this.nodes) {
       const host = this.#host(node);
       host.driver.signal('SIGKILL');
-      // From now on it lights nothing, even if its end is noticed late.
+      // Record the driver's lamps as off from now, even if its exit is detected later.
       this.#recordDriver(host, machineMs());
     }
     await this.end(this.nodes);
@@ -173,15 +190,18 @@ export class HostCluster {
   }
 
   /**
-   * Gives the node an empty disk and sets its time of day back, so that nothing on its host shows
-   * its former incarnations.
+   * Deletes the node's data directory and sets its wall clock back, so that its host retains no
+   * trace of earlier incarnations.
    */
   loseDisk(node: string): void {
     rmSync(this.dataOf(node), { recursive: true, force: true });
     this.setWallClock(node, this.#host(node).clocks.wallAheadMs - SET_BACK_MS);
   }
 
-  /** All disks are lost, and from now on nodes found a cluster with whichever nodes they meet. */
+  /**
+   * Deletes all data directories and removes `expect` from the district file, so that restarted
+   * nodes bootstrap a cluster with whichever peers they discover.
+   */
   loseEverything(): void {
     for (const node of this.nodes) this.loseDisk(node);
     const { expect: _, ...rest } = this.kind.district;
@@ -206,7 +226,10 @@ export class HostCluster {
     host.clocks = { ...host.clocks, wallAheadMs };
   }
 
-  /** Without a disk, a node's incarnations differ by the time of day alone. */
+  /**
+   * Restores a host's initial wall clock offset. Without stored state, only the wall clock
+   * distinguishes a node's incarnations.
+   */
   #resetWallClock(node: string): void {
     this.setWallClock(node, wallAheadOf(this.nodes.indexOf(node)));
   }
@@ -228,19 +251,19 @@ export class HostCluster {
     );
   }
 
-  /** Waits for a condition, which is checked whenever a process has written a line. */
+  /** Waits for a condition, which is re-evaluated whenever a process writes a journal line. */
   async until(holds: () => boolean, sought: () => string, limitMs = WAIT_MS_MAX): Promise<void> {
     const deadline = AbortSignal.timeout(limitMs);
     while (!holds()) {
       try {
-        await once(this.#news, 'news', { signal: deadline });
+        await once(this.#news, 'line', { signal: deadline });
       } catch {
-        throw new Error(`waited ${limitMs} ms in vain for: ${sought()}`);
+        throw new Error(`timed out after ${limitMs} ms waiting for ${sought()}`);
       }
     }
   }
 
-  /** The status of the cluster, as `greenwave status` shows it on another host. */
+  /** Runs `greenwave status` on the observer host and returns its parsed output. */
   async observeStatus(): Promise<unknown> {
     const clocks = { monotonicAheadS: 0 };
     const address = ['--interface', this.network.addressOf(OBSERVER)];
@@ -251,7 +274,7 @@ export class HostCluster {
     return JSON.parse(process.stdout);
   }
 
-  /** Keeps all files of a failed run, and returns their folder. */
+  /** Saves a copy of all files of a failed run and returns the directory of the copy. */
   keep(): string {
     for (const { node, process } of this.#hosts.values()) {
       if (process) writeFileSync(join(this.folder, `journal-${node}.jsonl`), process.stdout);
@@ -261,7 +284,7 @@ export class HostCluster {
     return kept;
   }
 
-  /** Removes everything. */
+  /** Removes all hosts with their processes and files. */
   async close(): Promise<void> {
     for (const { pipe } of this.#hosts.values()) await pipe.close();
     await this.network.close();
@@ -305,7 +328,7 @@ export class HostCluster {
     host.driver = this.#launch(host, args, heard, realTimePriority);
     await this.until(
       () => existsSync(socket) && host.driver.lines.length > 0,
-      () => `the lamps of ${node}`,
+      () => `the lamp driver of ${node} to start`,
     );
   }
 
@@ -327,14 +350,14 @@ export class HostCluster {
       flags: ['--import', `file://${wallClock}?aheadMs=${clocks.wallAheadMs}`],
       heard: (line, text) => {
         heard(line, text);
-        this.#news.emit('news');
+        this.#news.emit('line');
       },
     });
   }
 
   #host(node: string): Host {
     const host = this.#hosts.get(node);
-    if (!host) throw new Error(`no node ${node}`);
+    if (!host) throw new Error(`unknown node ${node}`);
     return host;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Collects what the recorder needs to judge the lamps: which driver wrote which file, and which
- * nodes' lamps have to go on. The lamps themselves are judged in `recorder.py`, which shares no
- * code with the system under test.
+ * Collects the recorder's input: which lamp driver wrote which file, and which nodes' lamps must
+ * keep cycling. The checks themselves are in `recorder.py`, which shares no code with the system
+ * under test.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
@@ -18,11 +18,13 @@ export interface Finding {
 
 export interface Verdict {
   readonly lines: number;
-  /** How often each group, `INTERSECTION/GROUP`, was green. */
+  /** Number of greens per signal group, keyed by `INTERSECTION/GROUP`. */
   readonly greens: Readonly<Record<string, number>>;
-  /** How many granted greens were compared with the lamps. */
+  /** Number of granted greens that were compared with the recorded lamp states. */
   readonly agreed: number;
-  /** Groups whose node was killed, and how many of them showed green or amber. */
+  /**
+   * Number of signal groups whose node was killed, in total and by the colour shown at that time.
+   */
   readonly deaths: { readonly all: number; readonly green: number; readonly amber: number };
   readonly conflicts: readonly Finding[];
   readonly cuts: readonly Finding[];
@@ -33,9 +35,9 @@ export interface Verdict {
 export interface DriverRecord {
   readonly node: string;
   readonly file: string;
-  /** How far its clock is ahead of the machine's. */
+  /** Offset of the driver's monotonic clock from that of the test machine. */
   readonly clockMs: number;
-  /** When it was killed. */
+  /** Time at which the lamp driver was killed. */
   readonly endedMs?: number;
 }
 
@@ -45,13 +47,13 @@ export interface Serving {
   readonly untilMs: number;
 }
 
-/** A node that was killed while its lamp driver went on. */
+/** A node that was killed while its lamp driver kept running. */
 export interface Death {
   readonly node: string;
   readonly atMs: number;
 }
 
-/** The input of the recorder. Instants are on the machine's monotonic clock. */
+/** The recorder's input file. Timestamps are on the test machine's monotonic clock. */
 export interface RecordFile {
   readonly district: string;
   readonly drivers: readonly DriverRecord[];
@@ -62,13 +64,15 @@ export interface RecordFile {
   readonly agreed?: readonly string[];
 }
 
-/** Lines older than this have certainly been written. */
+/** Journal lines older than this are assumed to have been written to their files. */
 const SETTLED_MS = 1000;
 
-/** The machine's monotonic clock. All hosts share it, each with its own offset. */
+/**
+ * Reads the test machine's monotonic clock. Each host's clock is this clock plus a fixed offset.
+ */
 export const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-/** Runs the recorder, which is a program of its own, and returns its findings. */
+/** Runs the recorder as a child process and returns its findings. */
 export const judge = (file: string): Promise<Verdict> =>
   new Promise((resolve, reject) => {
     execFile(python, ['-B', recorder, file], { maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
@@ -92,23 +96,23 @@ export class LampRecord {
     this.#district = district;
   }
 
-  /** Adds a process of a lamp driver, or updates it with its end. */
+  /** Registers a lamp driver process, or updates its entry with the time at which it was killed. */
   addDriver(driver: DriverRecord): void {
     const known = this.#drivers.findIndex(({ file }) => file === driver.file);
     this.#drivers.splice(known < 0 ? this.#drivers.length : known, 1, driver);
   }
 
-  /** Adds a committed command about rights of way. */
+  /** Records a committed right-of-way command. */
   addCommand(group: string, command: object): void {
     appendFileSync(this.#agreed, `${JSON.stringify({ group, command, heardMs: machineMs() })}\n`);
   }
 
-  /** Notes that a node is killed now. */
+  /** Records that a node is being killed at the current time. */
   addDeath(node: string): void {
     this.#deaths.push({ node, atMs: machineMs() });
   }
 
-  /** From now on the lamps of exactly these nodes have to go on. */
+  /** Requires the lamps of exactly these nodes to keep cycling from now on. */
   expectLampsOf(nodes: readonly string[]): void {
     const nowMs = machineMs();
     for (const [node, fromMs] of this.#since) {
@@ -119,7 +123,7 @@ export class LampRecord {
     for (const node of nodes) if (!this.#since.has(node)) this.#since.set(node, nowMs);
   }
 
-  /** Whether the lamps of all these nodes have to go on at present. */
+  /** Returns true if the lamps of all these nodes are currently required to keep cycling. */
   expectsLampsOf(nodes: readonly string[]): boolean {
     return nodes.every((node) => this.#since.has(node));
   }

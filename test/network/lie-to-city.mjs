@@ -1,4 +1,5 @@
-// Sends nonsense and forged messages on every subject of some districts: lie-to-city.mjs URL DISTRICT…
+// Publishes malformed and forged messages on every subject of the given districts.
+// Usage: lie-to-city.mjs URL DISTRICT…
 import { connect } from '@nats-io/transport-node';
 
 const ROUNDS = 500;
@@ -12,9 +13,9 @@ const forged = (district) => ({
 });
 for (let round = 0; round < ROUNDS; round += 1) {
   for (const district of districts) {
-    for (const word of ['summary', 'map', 'ask', 'order', 'corridor', 'platoon', 'event.liar']) {
+    for (const topic of ['summary', 'map', 'ask', 'order', 'corridor', 'platoon', 'event.liar']) {
       const text = round % 2 === 0 ? JSON.stringify(forged(district)) : `{"${'['.repeat(round)}`;
-      connection.publish(`greenwave.${district}.${word}`, text);
+      connection.publish(`greenwave.${district}.${topic}`, text);
     }
   }
   if (round % 20 === 0) await connection.flush();

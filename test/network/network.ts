@@ -1,8 +1,8 @@
 /**
- * Isolated hosts on this machine, joined by a switch that can fail in every way in which a real
- * network fails. A host is a network namespace with one cable to the switch, which is a namespace
- * too, so that nothing reaches the machine's own network. A guard process removes everything when
- * this process ends, even if it crashes.
+ * A virtual network of isolated hosts, connected by a switch with fault injection. Each host is a
+ * network namespace with one veth link to the switch. The switch is also a namespace, so no traffic
+ * reaches the test machine's own network. A guard process cleans up when this process exits, even
+ * after a crash.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,15 +13,15 @@ import { python } from './prerequisites.ts';
 const execute = promisify(execFile);
 const script = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** By how much the clocks of a host are always wrong. */
+/** Constant offsets of a host's clocks. */
 export interface Clocks {
-  /** The time of day. */
+  /** Offset of the wall clock. */
   readonly wallAheadMs: number;
-  /** The monotonic clock, as if the host had been running for longer. */
+  /** Offset of the monotonic clock, which simulates a longer uptime. */
   readonly monotonicAheadS: number;
 }
 
-/** What a slow network does to each copy of a frame on its way from one host to another. */
+/** Network impairments, applied independently to each copy of a forwarded frame. */
 export interface Slowness {
   readonly delayMs: number;
   readonly jitterMs: number;
@@ -39,7 +39,7 @@ export class Network {
   readonly #seed: number;
   #slow: ChildProcess | undefined;
 
-  /** Creates hosts with these names. `folder` is removed together with them. */
+  /** Creates a network with the given hosts. `folder` is deleted when the network is closed. */
   static async open(hosts: readonly string[], folder: string, seed: number): Promise<Network> {
     await execute(python, [script('guard.py')]);
     const network = new Network(hosts, folder, seed);
@@ -58,19 +58,19 @@ export class Network {
     this.hosts = hosts;
     this.#seed = seed;
     this.#prefix = `${PREFIX}${made}-`;
-    // In a session of its own, so that Ctrl-C does not end it.
+    // Run the guard in a separate session, so that Ctrl-C does not terminate it.
     this.#guard = spawn(python, [script('guard.py'), this.#prefix, folder], {
       detached: true,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
   }
 
-  /** Waits until the guard runs, before anything is created. */
+  /** Waits until the guard process is ready. No namespace may be created before then. */
   async #guarded(): Promise<void> {
     if (this.#guard.stdout) await once(this.#guard.stdout, 'data');
   }
 
-  /** The command that runs a process on the host. */
+  /** Returns the command prefix that runs a process in the host's network and time namespaces. */
   enter(host: string, { monotonicAheadS }: Pick<Clocks, 'monotonicAheadS'>): string[] {
     const ahead = ['--monotonic', `${monotonicAheadS}`, '--boottime', `${monotonicAheadS}`];
     return ['ip', 'netns', 'exec', this.#prefix + host, 'unshare', '--time', ...ahead];
@@ -80,7 +80,7 @@ export class Network {
     return `10.77.0.${this.#place(host)}`;
   }
 
-  /** Blocks all frames between hosts of different sides. */
+  /** Partitions the network by blocking all frames between hosts on different sides. */
   async partition(...sides: (readonly string[])[]): Promise<void> {
     for (const side of sides) {
       const others = sides.filter((other) => other !== side).flat();
@@ -103,7 +103,7 @@ export class Network {
     await this.#ip(`link set p${this.#place(host)} up`);
   }
 
-  /** Connects all cables to a switch in user space, which delays, drops and duplicates frames. */
+  /** Routes all links through a user-space switch that delays, drops and duplicates frames. */
   async slow(slowness: Slowness): Promise<void> {
     const taps = this.hosts.map((host) => `t${this.#place(host)}`);
     const enter = ['netns', 'exec', this.#name('switch'), python, script('switch.py')];
@@ -124,7 +124,7 @@ export class Network {
     }
   }
 
-  /** Ends all faults. */
+  /** Clears all injected faults. */
   async heal(): Promise<void> {
     await this.#nft('flush chain bridge f faults');
     await this.#ip(
@@ -140,7 +140,7 @@ export class Network {
     if (slow.exitCode === null) await once(slow, 'exit');
   }
 
-  /** Removes all hosts, and every process that still runs on them. */
+  /** Removes all hosts and kills every process that is still running on them. */
   async close(): Promise<void> {
     this.#guard.stdin?.end();
     if (this.#guard.exitCode === null) await once(this.#guard, 'exit');

@@ -1,6 +1,6 @@
 /**
- * The present state of a node according to its journal: the members it sees, its leader, and its
- * log.
+ * Derives a node's current state from its journal: its membership view, its leader and its commit
+ * index.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
@@ -13,9 +13,9 @@ export class NodeState {
   commitTerm = 0;
   group = '';
   isEnrolled = false;
-  /** Its mode as holder of rights of way: settling, entering or following. */
+  /** The node's mode as a right-of-way holder: `settling`, `entering` or `following`. */
   mode = '';
-  /** Counted since the start of the process. */
+  /** Event counts since the process started. */
   elections = 0;
   departures = 0;
   refusals = 0;
@@ -61,7 +61,7 @@ export class NodeState {
     }
   }
 
-  /** A new incarnation begins in the same process, without any state. */
+  /** Clears the state when a new incarnation starts within the same process. */
   #reset(): void {
     this.view.clear();
     this.leader = undefined;

@@ -1,14 +1,11 @@
 /**
- * What a machine needs to run these tests, and how to install what is missing. If something is
- * missing, the tests of this folder are skipped with a message. Continuous integration has
- * everything.
+ * Detects the prerequisites of the network tests. If one is missing, the tests in this directory
+ * are skipped with installation instructions. CI has all prerequisites.
  */
 import { execFileSync } from 'node:child_process';
 import { accessSync, constants, existsSync } from 'node:fs';
 
-/**
- * The system's Python, because the first on the path may be a slow script that selects a version.
- */
+/** Prefers the system Python, because the first one on PATH may be a slow version manager shim. */
 export const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3';
 
 const runs = (command: string, ...args: string[]): boolean => {
@@ -29,7 +26,10 @@ const mayUse = (device: string): boolean => {
   }
 };
 
-/** Whether network namespaces can be created. Root in a container may lack that right. */
+/**
+ * Returns true if network namespaces can be created. In a container, even root may lack the
+ * capability.
+ */
 const mayMakeHosts = (): boolean => {
   const name = `gwtest${process.pid}-trial`;
   const isMade = runs('ip', 'netns', 'add', name);
@@ -40,8 +40,8 @@ const mayMakeHosts = (): boolean => {
 const hasPython = runs(python, '-c', 'import fcntl');
 
 /**
- * Runs a lamp driver with real-time priority, because in a cabinet it has a processor to itself.
- * Otherwise a busy machine would make its lamps late.
+ * Command prefix that gives a lamp driver real-time priority, because in a cabinet it has a
+ * dedicated CPU. Without it, load on the test machine would delay lamp changes.
  */
 export const realTimePriority: readonly string[] = runs('chrt', '-r', '1', 'true')
   ? ['chrt', '-r', '1']
@@ -57,23 +57,23 @@ const findMissing = (): string[] => {
   if (!hasPython) missing.push('python3 (apt-get install python3)');
   if (!mayUse('/dev/net/tun')) missing.push('/dev/net/tun (modprobe tun)');
   if (missing.length > 0) return missing;
-  if (!mayMakeHosts()) missing.push('the right to make network namespaces (ip netns add)');
+  if (!mayMakeHosts()) missing.push('permission to create network namespaces (ip netns add)');
   if (!runs('unshare', '--time', '--monotonic', '1', 'true')) {
     missing.push('time namespaces (unshare --time; Linux 5.6 and util-linux 2.36)');
   }
   return missing;
 };
 
-/** What the tests of the recorder need. */
+/** Missing prerequisites of the recorder's tests. */
 export const missingForRecorder: readonly string[] = hasPython
   ? []
   : ['python3 (apt-get install python3)'];
 
-/** What hosts need. */
+/** Missing prerequisites for creating virtual hosts. */
 export const missingForHosts: readonly string[] = findMissing();
 
-/** Prints what is skipped and why. Returns whether it has to be skipped. */
+/** Returns true if any prerequisite is missing, and then logs which tests are skipped and why. */
 export const isSkipped = (what: string, missing: readonly string[]): boolean => {
-  if (missing.length > 0) console.log(`left out: ${what}; missing: ${missing.join(', ')}`);
+  if (missing.length > 0) console.log(`skipped: ${what}; missing: ${missing.join(', ')}`);
   return missing.length > 0;
 };

@@ -1,4 +1,5 @@
-// Prints every message of a stream as a line of JSON: read-stream.mjs URL STREAM
+// Prints every message of a JetStream stream as one line of JSON.
+// Usage: read-stream.mjs URL STREAM
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 

@@ -1,6 +1,6 @@
 /**
- * Tests the recorder with made-up records: it finds the one fault in each, and none in a record
- * without faults.
+ * Tests the recorder with synthetic lamp records. It must detect the violation in each faulty
+ * record and report nothing for a correct record.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Writes the record of a driver. Every group that a change does not mention is red. */
+/** Writes the journal file of a lamp driver. Signal groups that a change omits are red. */
 const driver = (
   node: string,
   intersection: string,
@@ -56,7 +56,7 @@ const record = (
 
 const texts = (found: readonly { text: string }[]) => found.map(({ text }) => text);
 
-/** A green of two seconds or more, then amber, then red for all. */
+/** Returns the lamp changes for one green, followed by one second of amber and then all-red. */
 const green = (group: string, fromMs: number, untilMs: number): Change[] => [
   [fromMs, { [group]: 'green' }],
   [untilMs, { [group]: 'amber' }],
@@ -64,7 +64,7 @@ const green = (group: string, fromMs: number, untilMs: number): Change[] => [
 ];
 
 describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', () => {
-  test('finds nothing where greens follow each other with amber and clearance', async () => {
+  test('reports nothing if greens are separated by amber and red clearance', async () => {
     driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 4000), ...green('EW', 5500, 8500)]);
     const { conflicts, cuts, gaps, lines, greens } = await record(ownIntersections, {
       serving: [{ node: 'n1', fromMs: 0, untilMs: 12_000 }],
@@ -82,7 +82,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     { lamp: 'redAmber' },
     { lamp: 'flashingAmber' },
   ])(
-    'finds $lamp in one cabinet while a conflicting group is green in another',
+    'detects $lamp in one cabinet while a conflicting signal group is green in another',
     async ({ lamp }) => {
       driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
       driver('n3', 'five-roads', [
@@ -95,16 +95,16 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     },
   );
 
-  test('finds a green within the clearance of another, on hosts whose clocks differ', async () => {
+  test('detects a green during a conflicting red clearance, across hosts with different clocks', async () => {
     driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)], { clockMs: 86_400_000 });
     driver('n3', 'five-roads', [[0, {}], ...green('E', 5200, 9000)]);
     const { conflicts } = await record(sharedIntersection);
     expect(texts(conflicts)).toEqual([
-      'five-roads: E green 200 ms after N ended, within its clearance',
+      'five-roads: E green 200 ms after N ended, during its red clearance',
     ]);
   });
 
-  test('believes a driver only in what its own node commands', async () => {
+  test('ignores a lamp driver’s states for signal groups that its node does not control', async () => {
     driver('n1', 'five-roads', [
       [0, {}],
       [1000, { N: 'green', E: 'green' }],
@@ -113,7 +113,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     expect((await record(sharedIntersection)).conflicts).toEqual([]);
   });
 
-  test('lets groups that do not conflict be green together', async () => {
+  test('allows compatible signal groups to be green at the same time', async () => {
     driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
     driver('n2', 'five-roads', [[0, {}], ...green('S', 2000, 6000)]);
     expect((await record(sharedIntersection)).conflicts).toEqual([]);
@@ -129,7 +129,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     },
   } as typeof ownIntersections;
 
-  test('finds traffic that starts when a protected green has just become permissive', async () => {
+  test('detects a conflicting green that starts just after a protected green turned permissive', async () => {
     driver('n1', 'x1', [
       [0, {}],
       [1000, { EW: 'green' }],
@@ -140,7 +140,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     expect(texts(conflicts)).toEqual(['x1: EW greenPermissive and NS green together for 750 ms']);
   });
 
-  test('lets a green that yields be lit with what it yields to, and no other', async () => {
+  test('allows a yielding signal group to overlap a conflicting green only if it is permissive', async () => {
     driver('n1', 'x1', [
       [0, {}],
       [1000, { NS: 'green', EW: 'greenPermissive' }],
@@ -168,7 +168,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
         [1000, { NS: 'green' }],
         [4000, {}],
       ],
-      found: 'x1: NS turned red from green',
+      found: 'x1: NS changed from green to red',
     },
     {
       what: 'an amber that is too short',
@@ -180,65 +180,65 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       found: 'x1: NS was amber for 500 ms',
     },
     {
-      what: 'an amber that turns green',
+      what: 'a change from amber to green',
       changes: [
         [1000, { NS: 'green' }],
         [4000, { NS: 'amber' }],
         [5500, { NS: 'green' }],
       ],
-      found: 'x1: NS turned green from amber',
+      found: 'x1: NS changed from amber to green',
     },
     {
-      what: 'a red after amber that is too short',
+      what: 'a red clearance that is too short',
       changes: [...green('NS', 1000, 4000), [5200, { NS: 'flashingRed' }]],
       found: 'x1: NS was red for 200 ms after amber',
     },
-  ])('finds $what', async ({ changes, found }) => {
+  ])('detects $what', async ({ changes, found }) => {
     driver('n1', 'x1', [[0, {}], ...changes]);
     expect(texts((await record(ownIntersections)).cuts)).toEqual([found]);
   });
 
   test.each<{ what: string; changes: Change[]; found: string[] }>([
-    { what: 'has nothing against amber and red', changes: green('NS', 1000, 4000), found: [] },
+    { what: 'accepts amber and red', changes: green('NS', 1000, 4000), found: [] },
     {
-      what: 'finds that there is no end',
+      what: 'detects a missing end of green',
       changes: [[1000, { NS: 'green' }]],
-      found: ['x1: NS showed nothing after the green of its node, which died'],
+      found: ['x1: NS showed nothing instead of amber and red after its node was killed'],
     },
     {
-      what: 'finds that there is no amber',
+      what: 'detects a missing amber',
       changes: [
         [1000, { NS: 'green' }],
         [4000, {}],
         [6000, { NS: 'flashingRed' }],
       ],
       found: [
-        'x1: NS turned red from green',
-        'x1: NS showed red, flashingRed after the green of its node, which died',
+        'x1: NS changed from green to red',
+        'x1: NS showed red, flashingRed instead of amber and red after its node was killed',
       ],
     },
     {
-      what: 'finds that there is no red',
+      what: 'detects a missing red',
       changes: [...green('NS', 1000, 4000).slice(0, 2), [5000, { NS: 'flashingRed' }]],
       found: [
-        'x1: NS turned flashingRed from amber',
-        'x1: NS showed amber, flashingRed after the green of its node, which died',
+        'x1: NS changed from amber to flashingRed',
+        'x1: NS showed amber, flashingRed instead of amber and red after its node was killed',
       ],
     },
-  ])('$what after a green whose node was killed', async ({ changes, found }) => {
+  ])('$what after a node is killed during green', async ({ changes, found }) => {
     driver('n1', 'x1', [[0, {}], ...changes]);
     const verdict = await record(ownIntersections, { deaths: [{ node: 'n1', atMs: 2000 }] });
     expect(texts(verdict.cuts)).toEqual(found);
     expect(verdict.deaths).toEqual({ all: 2, green: 1, amber: 0 });
   });
 
-  test('finds a green that lasts longer than its maximum, where nothing is agreed on', async () => {
+  test('detects a green that exceeds its maximum at an intersection that is not shared', async () => {
     driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 6000), ...green('EW', 8000, 14_000)]);
     const { overruns } = await record(ownIntersections);
     expect(texts(overruns)).toEqual(['x1: EW was green for 6000 ms, more than its maximum']);
   });
 
-  test('takes the lamps of a driver that was killed for dark, and for no cut green', async () => {
+  test('treats the lamps of a killed lamp driver as off, not as a shortened green', async () => {
     driver(
       'n1',
       'x1',
@@ -257,7 +257,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
 
   test.each<{ what: string; changes: Change[]; found: string[] }>([
     {
-      what: 'lamps that flash though their node is to serve',
+      what: 'flashing lamps while their node should be in service',
       changes: [
         [1000, {}],
         [9000, { NS: 'flashingRed' }],
@@ -267,17 +267,17 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       found: ['x1: NS was flashingRed for 500 ms'],
     },
     {
-      what: 'a green that is left out',
+      what: 'a skipped green',
       changes: [...green('NS', 1000, 4000), ...green('NS', 19_000, 29_500)],
-      found: ['x1: NS was red for 14000 ms, more than 10500'],
+      found: ['x1: NS was red for 14000 ms, more than the limit of 10500 ms'],
     },
-  ])('finds $what', async ({ changes, found }) => {
+  ])('detects $what', async ({ changes, found }) => {
     driver('n1', 'x1', [[0, {}], ...changes]);
     const { gaps } = await record(ownIntersections, { serving });
     expect(texts(gaps).filter((text) => text.includes('NS'))).toEqual(found);
   });
 
-  test('asks no light of a node that is not to serve', async () => {
+  test('does not require greens from a node that is out of service', async () => {
     driver('n1', 'x1', [
       [0, {}],
       [9000, { NS: 'flashingRed', EW: 'flashingRed' }],
@@ -285,18 +285,24 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     expect((await record(ownIntersections)).gaps).toEqual([]);
   });
 
-  test('tells nothing of what was before the moment it is asked about', async () => {
+  test('omits findings from before `sinceMs`', async () => {
     driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 2500)]);
     expect((await record(ownIntersections, { sinceMs: 3000 })).cuts).toEqual([]);
   });
 
-  test('misses no group that has no record', async () => {
+  test('reports every signal group that has no recorded lamp states', async () => {
     const { gaps } = await record(ownIntersections, { serving });
-    expect(texts(gaps)).toEqual(['x1: NS has no record at all', 'x1: EW has no record at all']);
+    expect(texts(gaps)).toEqual([
+      'x1: NS has no recorded lamp states',
+      'x1: EW has no recorded lamp states',
+    ]);
   });
 
-  describe('where greens are agreed on', () => {
-    /** On a clock of its own: a right of way from 500 is lit from 1000 on. */
+  describe('at a shared intersection', () => {
+    /**
+     * Offset between the leader's clock and the lamp record: a right of way that starts at 500 ms
+     * is lit from 1000 ms.
+     */
     const AHEAD_MS = 500;
     const TAIL_MS = 1750;
     const agree = (group: string, fromMs: number, greenUntilMs: number) => {
@@ -318,7 +324,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       return [file];
     };
     const LATE_MS = 1300;
-    /** Every command was received late, except those of term 1. */
+    /** Delays the recorded receive time of every command, except those of term 1. */
     const heardLate = (command: { term?: number }) =>
       command.term === 1 ? {} : { heardMs: AHEAD_MS + LATE_MS };
     const all = ['n1', 'n3', 'n5'].map((node) => ({ node, fromMs: 0, untilMs: 30_000 }));
@@ -331,25 +337,25 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const found = async (commands: readonly object[], serving: Serving[] = all) => {
       const options = { serving, nowMs: 30_000, agreed: agreed(commands) };
       const { gaps, overruns, agreed: held } = await record(sharedIntersection, options);
-      const lost = texts(gaps).filter((text) => text.includes('agreed'));
+      const lost = texts(gaps).filter((text) => text.includes('granted'));
       return { held, gaps: lost, overruns: texts(overruns) };
     };
 
-    test('finds nothing where all of it was lit, in however many pieces it was agreed', async () => {
+    test('reports nothing if every granted green was shown, even one granted in several parts', async () => {
       light(9000, 18_000);
       const more = [agree('F', 15_000, 18_000), agree('E', 6500, 8000)];
       expect(await found([...three, ...more])).toEqual({ held: 3, gaps: [], overruns: [] });
     });
 
-    test('finds a green that was cut short, though not below its minimum', async () => {
+    test('detects a green that is shorter than granted, even if it meets its minimum', async () => {
       light(8550);
-      const cut = ['five-roads: E was green for 2050 of 2500 ms agreed on'];
+      const cut = ['five-roads: E was green for 2050 of the granted 2500 ms'];
       expect(await found(three)).toEqual({ held: 3, gaps: cut, overruns: [] });
     });
 
-    test('finds a green that did not come', async () => {
+    test('detects a granted green that was never shown', async () => {
       light(9000);
-      const lost = ['five-roads: N was green for 0 of 3000 ms agreed on'];
+      const lost = ['five-roads: N was green for 0 of the granted 3000 ms'];
       expect(await found([...three, agree('N', 20_000, 23_000)])).toEqual({
         held: 4,
         gaps: lost,
@@ -357,7 +363,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       });
     });
 
-    test('asks for no more than the holder kept', async () => {
+    test('does not require a green during the released part of a right of way', async () => {
       light(9000);
       const second = agree('E', 6500, 11_000);
       const released = { fromMs: 6000, untilMs: 9000 - AHEAD_MS + TAIL_MS };
@@ -366,7 +372,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       expect(await found(given)).toEqual({ held: 3, gaps: [], overruns: [] });
     });
 
-    test('asks nothing of a node that is not to serve', async () => {
+    test('does not require granted greens from a node that is out of service', async () => {
       light(8550);
       const others = all.filter(({ node }) => node !== 'n3');
       expect(await found(three, others)).toEqual({ held: 2, gaps: [], overruns: [] });
@@ -375,16 +381,20 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const [first, , third] = three as [object, object, object];
 
     test.each([
-      ['past the end of its right', agree('E', 6500, 8200), 'for 280 ms past its right'],
-      ['before the start of its right', agree('E', 8000, 12_000), 'without a right'],
-      ['by the right of another group', agree('S', 6500, 9000), 'without a right'],
-    ])('finds what is lit %s', async (_, second, overrun) => {
+      ['after its right of way has ended', agree('E', 6500, 8200), 'for 280 ms past its right'],
+      ['before its right of way has started', agree('E', 8000, 12_000), 'without a right'],
+      [
+        'during the right of way of another signal group',
+        agree('S', 6500, 9000),
+        'without a right',
+      ],
+    ])('detects a signal group that is lit %s', async (_, second, overrun) => {
       light(9000);
       const { overruns } = await found([first, second, third], []);
       expect(overruns[0]).toBe(`five-roads: E was lit ${overrun} of way`);
     });
 
-    test('finds what is lit after its holder has released it', async () => {
+    test('detects a signal group that is lit after its right of way was released', async () => {
       light(9000);
       const end = 8000 - AHEAD_MS + TAIL_MS;
       const given = { term: 1, group: 'E', fromMs: 6000, untilMs: end };
@@ -394,10 +404,16 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     });
 
     test.each([
-      ['what is lit within a right', 6500, 9000, 'was lit without a right of way', undefined],
-      ['past one', 6300, 8200, undefined, 'was lit for 230 ms past its right of way'],
+      ['lamps within a right of way', 6500, 9000, 'was lit without a right of way', undefined],
+      [
+        'lamps that outlast a right of way',
+        6300,
+        8200,
+        undefined,
+        'was lit for 230 ms past its right of way',
+      ],
     ])(
-      'knows a clock that it heard late of by one it is related to: %s',
+      'bounds the clock of a term with delayed commands by that of a related term: %s',
       async (_, fromMs, untilMs, alone, together) => {
         light(9000);
         const second = { ...agree('E', fromMs, untilMs), term: 2 };

@@ -1,4 +1,4 @@
-/** The recovery times of a run, as a table that is printed at its end. */
+/** Formats the recovery times of a test run as a table, which is printed when the run ends. */
 import Table from 'cli-table3';
 import type { Recovery } from './recovery.ts';
 
@@ -18,10 +18,10 @@ const times = (rows: readonly Row[], of: (recovery: Recovery) => number): string
   return all.length === 1 ? `${least}` : `${least} / ${middle} / ${most}`;
 };
 
-/** One line for each kind of recovery, with the least, median and greatest time. */
+/** Formats one row per kind of recovery, with the minimum, median and maximum times. */
 export const tableOf = (title: string, rows: readonly Row[]): string => {
   const table = new Table({
-    head: ['', 'times', 'one leader', 'one view', 'all caught up', ''],
+    head: ['', 'n', 'leader agreed', 'membership agreed', 'logs caught up', ''],
     style: { head: [], border: [] },
     colAligns: ['left', 'right', 'right', 'right', 'right', 'left'],
   });
@@ -36,5 +36,5 @@ export const tableOf = (title: string, rows: readonly Row[]): string => {
       same.flatMap(({ note }) => note ?? []).join('; '),
     ]);
   }
-  return `${title}: milliseconds until (least / median / most)\n${table}`;
+  return `${title}: recovery times in ms (min / median / max)\n${table}`;
 };

@@ -1,19 +1,22 @@
 /**
- * Measures how long a cluster takes to recover: until all nodes follow one leader, see the same
- * members, and have the same log.
+ * Measures a cluster's recovery time: the time until all nodes agree on the leader, the membership
+ * and the log.
  */
 
 import type { HostCluster } from './host-cluster.ts';
 import { machineMs } from './lamp-record.ts';
 
-/** Milliseconds since the fault began or ended. */
+/** Recovery times, in milliseconds since the fault was injected or cleared. */
 export interface Recovery {
   readonly leaderMs: number;
   readonly viewMs: number;
   readonly caughtUpMs: number;
 }
 
-/** All follow one of these nodes, in the same term. */
+/**
+ * Returns true if all given nodes follow the same leader in the same term, and that leader is one
+ * of them.
+ */
 const hasOneLeader = (cluster: HostCluster, nodes: readonly string[]): boolean => {
   const [first] = nodes.map((node) => cluster.watch(node));
   if (!first?.leader || !nodes.includes(first.leader)) return false;
@@ -23,7 +26,9 @@ const hasOneLeader = (cluster: HostCluster, nodes: readonly string[]): boolean =
   });
 };
 
-/** Each node sees exactly these members. */
+/**
+ * Returns true if the membership view of every given node consists of exactly the nodes in `seen`.
+ */
 const hasOneView = (
   cluster: HostCluster,
   nodes: readonly string[],
@@ -34,7 +39,10 @@ const hasOneView = (
     return view.size === seen.length - 1 && seen.every((one) => one === node || view.has(one));
   });
 
-/** All have the same last entry, from the term of their leader. */
+/**
+ * Returns true if all given nodes are enrolled and have committed the same last entry in the
+ * current term.
+ */
 const hasCaughtUp = (cluster: HostCluster, nodes: readonly string[]): boolean => {
   const [first] = nodes.map((node) => cluster.watch(node));
   return nodes.every((node) => {
@@ -49,13 +57,16 @@ const stateText = (cluster: HostCluster, nodes: readonly string[]): string =>
       const { view, leader, term, commit, commitTerm, group, isEnrolled } = cluster.watch(node);
       const seen = [...view].sort().join(' ');
       const enrolled = isEnrolled ? 'enrolled' : 'not enrolled';
-      return `${node} sees ${seen}, follows ${leader ?? 'nobody'} in term ${term}, has ${commit} of ${commitTerm}, ${enrolled} in ${group}`;
+      return (
+        `${node}: view [${seen}], leader ${leader ?? 'none'}, term ${term}, ` +
+        `commit index ${commit} (term ${commitTerm}), ${enrolled} in cluster ${group}`
+      );
     })
     .join('\n');
 
 /**
- * Waits until these nodes form one cluster that sees `seen`. Returns when each condition was met,
- * counted from `sinceMs`.
+ * Waits until the given nodes form one cluster with the membership view `seen`. Returns the time
+ * from `sinceMs` until each recovery condition was met.
  */
 export const waitForRecovery = async (
   cluster: HostCluster,
@@ -76,7 +87,7 @@ export const waitForRecovery = async (
       }
       return parts.every((part) => part.sinceMs >= 0);
     },
-    () => `one leader, one view, all caught up:\n${stateText(cluster, nodes)}`,
+    () => `agreement on the leader, the membership and the log:\n${stateText(cluster, nodes)}`,
   );
   const [leaderMs = 0, viewMs = 0, caughtUpMs = 0] = parts.map((part) =>
     Math.max(0, Math.round(part.sinceMs - sinceMs)),

@@ -1,10 +1,11 @@
 /**
- * What a test run plays: the kinds of district, and for each the number of random rounds. Every run
- * plays a few at shared intersections; more, and in all districts, run on demand.
+ * Parameters of the network tests: the seed, and the number of random rounds per district variant.
+ * A normal run has a few rounds at shared intersections. `npm run test:network:long` runs more
+ * rounds and includes all variants.
  */
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Rounds by the name of the kind. A kind without a number is skipped. */
+    /** Number of rounds per district variant. Variants without an entry are skipped. */
     readonly rounds: Readonly<Record<string, number>>;
   }
 }

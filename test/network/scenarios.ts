@@ -1,6 +1,6 @@
 /**
- * Opens a testbed for each kind of district that both the test file and the run ask for, and plays
- * the scenarios on it.
+ * Runs fault scenarios on a testbed, once for each district variant that both the test file and the
+ * Vitest configuration select.
  */
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
 import { kinds } from './districts.ts';
@@ -8,12 +8,12 @@ import { isSkipped, missingForHosts } from './prerequisites.ts';
 import { SEED } from './rounds.ts';
 import { Testbed } from './testbed.ts';
 
-/** Every wait in a scenario has a limit of its own. */
+/** Base timeout of a scenario. Each wait within a scenario also has its own timeout. */
 const SCENARIO_MS_MAX = 240_000;
 const ROUND_MS_MAX = 45_000;
 
 export interface ScenarioOptions {
-  /** How often to repeat random faults. */
+  /** Number of times to repeat randomised faults. */
   readonly rounds: number;
   readonly scenario: (sentence: string, play: (testbed: Testbed) => Promise<void>) => void;
 }

@@ -1,6 +1,6 @@
 /**
- * Plays scenarios on a cluster. The cluster is healthy before each scenario and has to recover
- * after it, and the recorder checks the lamps in between.
+ * Runs fault scenarios on a cluster. The cluster is healthy before each scenario and must recover
+ * afterwards. The recorder checks the lamp states shown during the scenario.
  */
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
@@ -17,15 +17,15 @@ interface Status {
 }
 
 /**
- * Heartbeats show the commit index of some moments ago, and rights of way are committed all the
- * time.
+ * Maximum difference between the commit indexes that nodes report. They can differ because
+ * heartbeats are slightly out of date and rights of way are committed continuously.
  */
 const BEHIND_MAX = 3;
 
 export class Testbed {
   readonly cluster: HostCluster;
   readonly rows: Row[] = [];
-  /** A random number from 0 to 1, from the seed. */
+  /** Returns a seeded random number between 0 and 1. */
   readonly random: () => number;
   readonly #seed: number;
   readonly #randomChoices: string[] = [];
@@ -38,10 +38,10 @@ export class Testbed {
     const sinceMs = machineMs();
     for (const node of cluster.nodes) cluster.start(node);
     try {
-      testbed.addRow('founded', await waitForRecovery(cluster, cluster.nodes, sinceMs));
+      testbed.addRow('cluster bootstrap', await waitForRecovery(cluster, cluster.nodes, sinceMs));
       await testbed.waitForGreens();
     } catch (error) {
-      console.log(`all journals are kept in ${cluster.keep()}`);
+      console.log(`journals saved in ${cluster.keep()}`);
       await cluster.close();
       throw error;
     }
@@ -57,7 +57,7 @@ export class Testbed {
   get leader(): string {
     const [first = ''] = this.cluster.nodes;
     const { leader } = this.cluster.watch(first);
-    if (leader === undefined) throw new Error('a town that is well has a leader');
+    if (leader === undefined) throw new Error('expected the healthy cluster to have a leader');
     return leader;
   }
 
@@ -65,12 +65,12 @@ export class Testbed {
     return this.cluster.nodes.filter((node) => !nodes.includes(node));
   }
 
-  /** A random node. */
+  /** A randomly chosen node. Each access makes a new choice. */
   get randomNode(): string {
     return this.cluster.nodes[Math.floor(this.random() * this.cluster.nodes.length)] as string;
   }
 
-  /** Notes a random choice, to be printed if the scenario fails. */
+  /** Records a random choice, which is printed if the scenario fails. */
   noteRandomChoice(what: string): void {
     this.#randomChoices.push(what);
   }
@@ -80,14 +80,14 @@ export class Testbed {
   }
 
   /**
-   * Only nodes on the same side can reach each other, or only these run. That decides which lamps
-   * have to go on.
+   * Declares which nodes are running and can reach each other, one list per side of a partition.
+   * This determines which lamps must keep cycling.
    */
   expectLampsOf(...sides: (readonly string[])[]): void {
     this.cluster.record.expectLampsOf(this.cluster.kind.goOn(sides));
   }
 
-  /** Waits until these nodes form one cluster, and notes how long it took. */
+  /** Waits until the given nodes form one cluster, and records the recovery time. */
   async expectRecovery(
     what: string,
     nodes: readonly string[],
@@ -98,8 +98,8 @@ export class Testbed {
   }
 
   /**
-   * Ends the fault, and waits until all nodes form one cluster, as an observer sees it too, and all
-   * lamps go on.
+   * Clears all faults, then waits until all nodes form one cluster and all lamps are cycling. Also
+   * checks the status reported to an observer.
    */
   async heal(what: string): Promise<void> {
     const { cluster } = this;
@@ -115,7 +115,7 @@ export class Testbed {
     await this.expectStatus();
   }
 
-  /** Plays a scenario on a healthy cluster, and checks what the lamps showed meanwhile. */
+  /** Runs a scenario on a healthy cluster, then checks the lamp states recorded during it. */
   async play(scenario: (testbed: Testbed) => Promise<void>): Promise<void> {
     const { cluster } = this;
     const sinceMs = machineMs();
@@ -126,16 +126,19 @@ export class Testbed {
       await this.#judge(sinceMs);
     } catch (error) {
       const drawn = this.#randomChoices.map((what) => `\n  ${what}`).join('');
-      console.log(`seed ${this.#seed} drew:${drawn}\nall journals are kept in ${cluster.keep()}`);
+      console.log(
+        `random choices for seed ${this.#seed}:${drawn}\njournals saved in ${cluster.keep()}`,
+      );
       throw error;
     }
     expect(cluster.nodes.filter((node) => cluster.watch(node).errors.some(isOurs))).toEqual([]);
   }
 
   /**
-   * Waits until every lamp has been green. From then on all lamps have to go on. The green has to
-   * come from the node's present incarnation: one that lost its disk has to wait, and the greens
-   * granted to the former one go on only until then.
+   * Waits until every node has shown a green, then requires all lamps to keep cycling. The green
+   * must come from the node's current incarnation: a node that has lost its disk must wait before
+   * it can use rights of way, and greens granted to its previous incarnation run out during that
+   * wait.
    */
   async waitForGreens(): Promise<void> {
     const { cluster } = this;
@@ -144,7 +147,7 @@ export class Testbed {
     await cluster.until(
       () => cluster.nodes.every(follows),
       () =>
-        `nodes that follow rights: ${cluster.nodes.filter((node) => !follows(node)).join(', ')}`,
+        `holder mode "following" at ${cluster.nodes.filter((node) => !follows(node)).join(', ')}`,
     );
     await cluster.green(cluster.nodes, machineMs());
     cluster.record.expectLampsOf(cluster.nodes);
@@ -168,7 +171,7 @@ export class Testbed {
     rmSync(this.cluster.folder, { recursive: true, force: true });
   }
 
-  /** A scenario that failed may leave faults behind. */
+  /** Restores a healthy cluster, because a failed scenario may have left faults active. */
   async #repair(): Promise<void> {
     const { cluster } = this;
     await cluster.network.heal();
@@ -200,16 +203,20 @@ export class Testbed {
   }
 
   /**
-   * How much the recorder has checked. Without it, an empty list of findings would mean nothing.
+   * Summarises how much the recorder has checked, to show that an empty list of findings is
+   * meaningful.
    */
   #summary(): string {
     const { greens = {}, agreed = 0 } = this.#verdict ?? {};
     const count = Object.values(greens).reduce((sum, more) => sum + more, 0);
     const { all, green, amber } = this.#deaths;
-    const killed = `${all} groups lost their node, ${green} of them at green, ${amber} at amber`;
-    return `${count} greens, ${agreed} of them held against what was agreed on; ${killed}`;
+    const killed = `${all} signal groups lost their node, ${green} during green, ${amber} during amber`;
+    return `${count} greens, ${agreed} of them checked against their grants; ${killed}`;
   }
 }
 
-/** An `error` line about the network is the normal effect of a fault. */
+/**
+ * Returns true if an `error` line indicates a bug. Network errors are an expected result of fault
+ * injection.
+ */
 const isOurs = (message: string): boolean => /failed|assert/i.test(message);

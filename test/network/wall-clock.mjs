@@ -1,17 +1,18 @@
 /**
- * Sets the time of day of one process wrong. It is preloaded by `node --import
- * wall-clock.mjs?aheadMs=…`. For the program this looks like a host whose clock is wrong.
+ * Offsets the wall clock of one process by patching `Date` and `performance.timeOrigin`, which
+ * simulates a host with a wrong clock.
+ * Usage: `node --import wall-clock.mjs?aheadMs=…`
  */
 const aheadMs = Number(new URL(import.meta.url).searchParams.get('aheadMs'));
-const Right = globalThis.Date;
+const RealDate = globalThis.Date;
 
-globalThis.Date = class extends Right {
+globalThis.Date = class extends RealDate {
   constructor(...args) {
-    if (args.length === 0) super(Right.now() + aheadMs);
+    if (args.length === 0) super(RealDate.now() + aheadMs);
     else super(...args);
   }
   static now() {
-    return Right.now() + aheadMs;
+    return RealDate.now() + aheadMs;
   }
 };
 Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + aheadMs });

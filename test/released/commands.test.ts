@@ -1,4 +1,6 @@
-/** Command lines written for release 0.1 still work: commands, arguments, options and npm scripts. */
+/**
+ * Checks that the commands, arguments, options and npm scripts of release 0.1 are still accepted.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -24,7 +26,9 @@ const released = JSON.parse(readFileSync(new URL('commands.json', import.meta.ur
   readonly scripts: readonly string[];
 };
 
-/** How an option is given: its names, and whether a value must, may or cannot follow. */
+/**
+ * Parses an option's flags into its names and whether its value is required, optional or absent.
+ */
 const formOf = (flags: string) => ({
   names: flags.match(/(?<!\w)--?[\w-]+/g) ?? [],
   value: /<.+>/.test(flags) ? 'required' : /\[.+\]/.test(flags) ? 'optional' : 'none',
@@ -50,17 +54,20 @@ const missingIn = (today: Command, { name, ...old }: Released): string[] => {
     return found ? missingIn(found, one) : [`${name} ${one.name}`];
   });
   const aliases = old.aliases.filter((alias) => !today.aliases().includes(alias));
-  const words = [...options, ...aliases, ...(isTaken ? [] : ['its arguments'])];
+  const words = [...options, ...aliases, ...(isTaken ? [] : ['incompatible arguments'])];
   return [...words.map((word) => `${name}: ${word}`), ...inner];
 };
 
-test.each(released.commands)('greenwave $name takes what it took', (old) => {
-  const today = commands.find((command) => command.name() === old.name);
-  expect(today).toBeDefined();
-  expect(missingIn(today as Command, old)).toEqual([]);
-});
+test.each(released.commands)(
+  'greenwave $name accepts the arguments and options of release 0.1',
+  (old) => {
+    const today = commands.find((command) => command.name() === old.name);
+    expect(today).toBeDefined();
+    expect(missingIn(today as Command, old)).toEqual([]);
+  },
+);
 
-test('every npm script of the release is there', () => {
+test('every npm script of release 0.1 still exists', () => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
     readonly scripts: Readonly<Record<string, string>>;
   };

@@ -1,7 +1,7 @@
 /**
- * Data and messages of release 0.1 are still understood: values are drawn from its schemas (seeded),
- * and today's schemas accept them. In the other direction, whatever today's nodes write to their
- * journals is valid by the released schema, but for kinds of lines that came later.
+ * Tests format compatibility with release 0.1. Backward: the current schemas must accept seeded
+ * random values generated from the released schemas. Forward: current journal lines must be valid
+ * under the released schema, except for kinds of line that were added later.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ const formsOf = (schema: Alternative): readonly Alternative[] =>
   schema.anyOf?.flatMap(formsOf) ?? [schema];
 
 const rows = Object.entries(released).flatMap(([name, schema]) =>
-  formsOf(schema).map((form) => ({ name, words: nameOf(form) || 'a file', form })),
+  formsOf(schema).map((form) => ({ name, label: nameOf(form) || 'a file', form })),
 );
 
 const today = new Map(
@@ -45,16 +45,16 @@ const today = new Map(
   }),
 );
 
-test('the released schemas are there', () => {
+test('the released schemas are loaded', () => {
   expect(rows.length).toBeGreaterThan(60);
 });
 
-test.each(rows)('$name: $words of release 0.1 is accepted', ({ name, form }) => {
+test.each(rows)('$name: $label from release 0.1 is accepted', ({ name, form }) => {
   const wasValid = Compile(form);
   let tried = 0;
   for (let seed = 0; seed < 200 && tried < 20; seed += 1) {
     const value = example(seeded(seed), form);
-    // Some patterns are harder than what is drawn for them.
+    // Skip invalid samples: the value generator cannot satisfy every pattern.
     if (!wasValid.Check(value)) continue;
     tried += 1;
     expect(today.get(name)?.Check(value), JSON.stringify(value)).toBe(true);
@@ -65,7 +65,7 @@ test.each(rows)('$name: $words of release 0.1 is accepted', ({ name, form }) => 
   expect(tried).toBeGreaterThan(4);
 });
 
-test('a reader of release 0.1 understands the journal of today', async () => {
+test('current journal lines are valid under the schema of release 0.1', async () => {
   const known = new Set(formsOf(released.journal).map(nameOf));
   const isValid = Compile(released.journal);
   const lines: JournalLine[] = [];

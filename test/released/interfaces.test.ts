@@ -1,4 +1,4 @@
-/** Every export, command, option and npm script of an earlier release still exists. */
+/** Checks that every export, command, option and npm script of earlier releases still exists. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * Programs written against release 0.1 still run: the library exports the same values, and its
- * machines have the same ids, states and accepted events. `still-compiles.ts` compares the types.
+ * Checks runtime compatibility with release 0.1: the library exports the same values, and its
+ * machines have the same ids, states and accepted events. `still-compiles.ts` checks the types.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -14,7 +14,7 @@ interface Surface {
   >;
 }
 
-/** What release 0.1 exported, as that release listed it. */
+/** The exports of release 0.1, as recorded from that release. */
 const released = JSON.parse(
   readFileSync(new URL('library.json', import.meta.url), 'utf8'),
 ) as Surface;

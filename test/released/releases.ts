@@ -1,4 +1,4 @@
-/** Locates the artefacts of earlier releases, which are kept beside the repository. */
+/** Locates the artefacts of earlier releases, which are stored outside the repository. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../source-text.ts';
@@ -6,9 +6,11 @@ import { ROOT } from '../source-text.ts';
 const FOLDER = join(ROOT, '../shared/released');
 
 export const hasReleases = existsSync(FOLDER);
-if (!hasReleases) console.log('left out: the tests that read ../shared/released, which is absent');
+if (!hasReleases) console.log('skipped: tests that need the missing ../shared/released');
 
-/** Each release, with the length of its stored log and the last plan in it. */
+/**
+ * The earlier releases, each with the length of its stored log and the id of its last adopted plan.
+ */
 export const RELEASES = [
   { release: '98450e7', entries: 20, plan: 'kept-by-98450e7' },
   { release: '29cc434', entries: 12, plan: 'progression+1' },

@@ -1,15 +1,15 @@
 /**
- * Programs written against release 0.1 still compile: the type checker compares the types that the
- * library had then with those of today. Nothing here runs.
+ * Checks type compatibility with release 0.1 by comparing its library types with the current ones.
+ * This file is only type-checked, never executed.
  */
 import type { InputFrom } from 'xstate';
 import type * as Today from '../../index.ts';
 import type * as Released from './library-types.ts';
 
-/** Does not compile unless a value of the second type can be used where the first is expected. */
+/** Fails to compile unless `Given` is assignable to `Expected`. */
 type Accepts<Expected, Given extends Expected> = Given;
 
-/** Options that programs pass in: today's library accepts the released ones. */
+/** Option types: the current library must accept the released options. */
 export type Options = [
   Accepts<Today.CityOptions, Released.CityOptions>,
   Accepts<Today.LampsOptions, Released.LampsOptions>,
@@ -21,7 +21,7 @@ export type Options = [
   Accepts<Today.UdpTcpOptions, Released.UdpTcpOptions>,
 ];
 
-/** Results that programs read: today's have all that the released ones had. */
+/** Result types: the current types must have every member of the released ones. */
 export type Results = [
   Accepts<Released.City, Today.City>,
   Accepts<Released.GreenwaveNode, Today.GreenwaveNode>,
@@ -32,7 +32,7 @@ export type Results = [
   Accepts<Released.Verdict, Today.Verdict>,
 ];
 
-/** Interfaces that programs implement or are handed: they are the same in both directions. */
+/** Interfaces that user code implements or receives must be assignable in both directions. */
 export type Ports = [
   Accepts<Released.Bulbs, Today.Bulbs> & Accepts<Today.Bulbs, Released.Bulbs>,
   Accepts<Released.Clock, Today.Clock> & Accepts<Today.Clock, Released.Clock>,
@@ -44,13 +44,16 @@ export type Ports = [
   Accepts<Released.Transport, Today.Transport> & Accepts<Today.Transport, Released.Transport>,
 ];
 
-/** Functions take the released arguments and return what the released ones did. */
+/**
+ * Functions must accept the released arguments and return results compatible with the released
+ * ones.
+ */
 export type Functions = Accepts<Omit<Released.Values, 'decode'>, typeof Today>;
 
 type Machines = (typeof Today)['concerns'];
 type Input<Name extends keyof Machines> = InputFrom<Machines[Name]>;
 
-/** Machines start from the released inputs. */
+/** Machines must accept the released input types. */
 export type Inputs = [
   Accepts<Input<'arrivals'>, Released.ArrivalsInput>,
   Accepts<Input<'contract'>, Released.ContractInput>,

@@ -1,4 +1,7 @@
-/** Stores written by earlier releases open whole: the vote, the cluster and every entry of the log. */
+/**
+ * Checks that stores written by earlier releases are recovered completely: the vote, the cluster id
+ * and every log entry.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +27,7 @@ const recoveredFrom = async (path: string) => {
   return store.recovered;
 };
 
-test('the store of a node that adopted a plan is read as the release read it', async () => {
+test('a released store with an adopted plan yields the same state as it did in that release', async () => {
   const path = folder();
   cpSync(here('store'), path, { recursive: true });
   const released = JSON.parse(readFileSync(here('store.json'), 'utf8'));

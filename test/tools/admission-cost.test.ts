@@ -1,13 +1,19 @@
-/** A sender of invalid messages must not cause much more work than a sender of valid ones. */
+/**
+ * Checks that rejecting an invalid message does not cost much more CPU time than accepting a valid
+ * one.
+ */
 import { expect, test } from 'vitest';
 import { admissionCosts } from '../../tools/bench/admission-cost.ts';
 import { spreadOf } from '../../tools/bench/statistics.ts';
 
-/** Each turn is a batch of each kind, in another order. */
+/**
+ * Number of measurement rounds. Each round runs one batch of every kind of message, in a different
+ * order.
+ */
 const TURNS = 300;
 
-// A busy machine, or a compiler that has just dropped its code, can only make a ratio worse.
-test('a rejected message costs less than twice an accepted one, or six times if it is unparsable', {
+// Retrying is safe because machine load or JIT deoptimisation can only make a ratio worse.
+test('rejecting a message costs less than twice as much as accepting one, or six times if unparsable', {
   retry: 2,
 }, () => {
   const costs = admissionCosts(TURNS).map(({ values, ...kind }) => ({

@@ -1,6 +1,6 @@
 /**
- * Forecasts of signals are compared with what the lamps then do. Unless something new happens, every
- * change comes within the bounds that were stated before it.
+ * Compares signal forecasts with the actual lamp changes. Every change must occur within its
+ * forecast bounds, unless a later event has invalidated the forecast.
  *
  * @module-tag long
  */
@@ -20,13 +20,16 @@ const under = (control: Control): District => {
   return { ...plain, intersections: plain.intersections.map((one) => ({ ...one, control })) };
 };
 
-/** Forecasts that nothing new has overtaken, and those of them that were wrong. */
+/**
+ * Returns the forecasts that no later event has invalidated, and the subset whose bounds were
+ * violated.
+ */
 const judge = (all: readonly JudgedForecast[]) => {
   const known = all.filter(({ isOvertaken }) => !isOvertaken);
   return { known, wrong: known.filter((one) => !isWithin(one)) };
 };
 
-describe('every change comes within its bounds, also after preemptions and failed nodes', () => {
+describe('every lamp change occurs within its forecast bounds, even after preemptions and node failures', () => {
   const run = { seed: 21, minutes: 3, isTroubled: true };
 
   test.each(CONTROLS)('under %s control with sensors', async (control) => {
@@ -36,7 +39,7 @@ describe('every change comes within its bounds, also after preemptions and faile
     expect(known.length).toBeGreaterThan(200);
   });
 
-  test('under a plan without sensors, and the bounds are a fifth of a second apart', async () => {
+  test('under a plan without sensors, where the bounds are at most 300 ms apart', async () => {
     const calm = { ...run, isTroubled: false };
     const judged = await judgeCity({ ...calm, district: under('coordinated'), isSensing: false });
     const { known, wrong } = judge(judged);

@@ -7,7 +7,7 @@ import { checkGuard, formatGuards, GUARDS } from '../../tools/bench/guards.ts';
 import { baselineRevision } from '../../tools/bench/revision.ts';
 import { sampleAlternately } from '../../tools/bench/suite/run.ts';
 
-describe('a guard', () => {
+describe('a performance guard', () => {
   test.each([
     ['failover', 2000, 2001],
     ['idleCpu', 2000, 2001],

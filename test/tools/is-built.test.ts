@@ -1,4 +1,6 @@
-/** `npm start` builds when, and only when, what is built is missing, unfinished or old. */
+/**
+ * Checks that `npm start` rebuilds if and only if the build output is missing, incomplete or stale.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,18 +8,18 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../source-text.ts';
 
-/** Files, with the times of their last change. */
+/** Modification times in seconds, keyed by file path. */
 const sources = { 'bin/a.ts': 1, 'package.json': 1, 'tsconfig.json': 1, 'vite.config.ts': 1 };
 const built = { ...sources, 'dist/index.d.ts': 2, 'dist/page/centre.html': 3 };
 
 test.each<[string, Record<string, number>, boolean]>([
-  ['nothing was built', sources, false],
+  ['nothing has been built', sources, false],
   ['nothing has changed', built, true],
-  ['tests and pages have changed', { ...built, 'test/a.ts': 4, 'docs/a.md': 4 }, true],
-  ['a source has changed', { ...built, 'machines/deep/a.ts': 4 }, false],
+  ['only tests and docs have changed', { ...built, 'test/a.ts': 4, 'docs/a.md': 4 }, true],
+  ['a source file has changed', { ...built, 'machines/deep/a.ts': 4 }, false],
   ['a dependency has changed', { ...built, 'package-lock.json': 4 }, false],
   ['a later build has failed', { ...built, 'dist/index.d.ts': 4 }, false],
-])('when %s', (_, files, isBuilt) => {
+])('is-built.sh reports the correct build state when %s', (_, files, isBuilt) => {
   const cwd = mkdtempSync(join(tmpdir(), 'greenwave-built-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   for (const [name, changedS] of Object.entries(files)) {

@@ -1,4 +1,7 @@
-/** Tests how measurements of lamps are sorted into samples. It measures no speed. */
+/**
+ * Tests how the lamp benchmark classifies its measurements into samples. No timing is measured
+ * here.
+ */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { checkTiming } from '../../protocol/district/timing.ts';
@@ -19,7 +22,7 @@ const [planWhole, planShared, callWhole, callReached, callKilled] = KINDS;
 describe('a plan', () => {
   const node = (intersection: string, litMs: number | null) => ({ intersection, litMs });
 
-  test('is followed at an intersection when the last of its nodes follows it', () => {
+  test('takes effect at an intersection when the last of its nodes has applied it', () => {
     const nodes = [node('s1', 10), node('w1', 7), node('s1', 30), node('s1', 20)];
     expect(planSamples(nodes, isShared)).toEqual([
       { kind: planShared, ms: 30 },
@@ -27,7 +30,7 @@ describe('a plan', () => {
     ]);
   });
 
-  test('has no time at an intersection where one node never follows it', () => {
+  test('has no latency at an intersection where one node never applies it', () => {
     expect(planSamples([node('s1', 10), node('s1', null)], isShared)).toEqual([
       { kind: planShared, ms: null },
     ]);
@@ -41,7 +44,7 @@ describe('a preemption', () => {
     waitedFor,
   });
 
-  test('counts by whether one node or several serve the intersection', () => {
+  test('is classified by whether its intersection is shared', () => {
     const calls = [call('w1', 1), call('s1', 2), call('s2', null)];
     expect(callSamples(calls, isShared)).toEqual([
       { kind: callWhole, ms: 1 },
@@ -50,7 +53,7 @@ describe('a preemption', () => {
     ]);
   });
 
-  test('counts as one without a holder only if it had to wait for that holder, or never became green', () => {
+  test('counts as a killed-holder sample only if it waited for that holder or never turned green', () => {
     const calls = [call('s1', 9, 's1a'), call('s2', 2), call('s3', 8, 's3c'), call('s4', null)];
     expect(callSamples(calls, isShared, new Set(['s1a', 's2a', 's3a']))).toEqual([
       { kind: callKilled, ms: 9 },
@@ -58,7 +61,7 @@ describe('a preemption', () => {
     ]);
   });
 
-  test('kills the node that shows green, or the other one if that must be spared', () => {
+  test('benchmark kills the node that shows green, or the other node if the first is protected', () => {
     expect(victimOf({ a: 'red', b: 'green' }, () => false)).toBe('b');
     expect(victimOf({ a: 'green', b: 'red' }, () => false)).toBe('a');
     expect(victimOf({ a: 'green', b: 'red' }, (group) => group === 'a')).toBe('b');
@@ -66,14 +69,14 @@ describe('a preemption', () => {
   });
 });
 
-test('a missing result is counted, and is part of no percentile', () => {
+test('a timeout is counted separately and excluded from the percentiles', () => {
   const samples: Sample[] = [1, 2, null, 3].map((ms) => ({ kind: callWhole, ms }));
   const { values, missed } = samplesOf([...samples, { kind: planWhole, ms: 99 }], callWhole);
   expect({ values, missed }).toEqual({ values: [1, 2, 3], missed: 1 });
   expect(spreadOf(values)).toEqual({ n: 3, median: 2, p99: 3, max: 3 });
 });
 
-test('the measured district and its contract are valid', () => {
+test('the benchmark’s district and cluster configuration are valid', () => {
   expect(checkTiming(brisk)).toEqual([]);
   const checked = checkDistrict(lampDistrict({ name: 'd', port: 40_000, shared: 2, whole: 2 }));
   expect('district' in checked ? checked.district.intersections : checked.problems).toHaveLength(4);

@@ -1,6 +1,6 @@
 /**
- * Checks the lists of surviving mutants of three machines against the machines. `npm run mutants`
- * tests every mutant; here a sample is tested.
+ * Checks that the lists of surviving mutants of three machines are up to date. Only a sample of the
+ * mutants is tested here; `npm run mutants` tests all of them.
  *
  * @module-tag long
  */
@@ -9,16 +9,16 @@ import { findSurvivors } from '../../tools/mutation/judge.ts';
 import { JUDGES, mutationsOf, roundsOf, SUBJECTS } from '../../tools/mutation/subjects.ts';
 import { survivors, survivorsIn } from '../../tools/mutation/survivors.ts';
 
-/** One in this many mutants is tested by the generated tests. */
+/** The generated tests run against every nth mutant. */
 const EVERY = 25;
-/** One in this many listed survivors is tested by the tests that do not come from the machine. */
+/** The independent (hand-written) tests run against every nth listed survivor. */
 const LIVING_EVERY = 12;
 
-describe.each(SUBJECTS)('the machine %s', (machine) => {
+describe.each(SUBJECTS)('the %s machine', (machine) => {
   const mutations = mutationsOf(machine);
   const names = mutations.map(({ name }) => name);
 
-  test('lists only mutants that exist as survivors, each once', () => {
+  test('has survivor lists without unknown or duplicate mutants', () => {
     expect(new Set(names).size).toBe(names.length);
     for (const judge of JUDGES) {
       const { alive } = survivorsIn(survivors[machine][judge]);
@@ -47,7 +47,7 @@ describe.each(SUBJECTS)('the machine %s', (machine) => {
     expect(lived.map(({ name }) => name)).toEqual(some.map(({ name }) => name));
   });
 
-  test('has generated tests that kill the mutants of a sample, except the listed survivors', async () => {
+  test('has generated tests that kill all sampled mutants except the listed survivors', async () => {
     const some = mutations.filter((_, k) => k % EVERY === 0);
     const [tests = []] = roundsOf('generated', machine);
     const lived = await findSurvivors({ machine, mutations: some, tests, jobs: 1 });

@@ -1,6 +1,6 @@
 /**
- * Tests how `npm run bench` reads what other systems and Linux tell, and what it says of systems that
- * are not installed. It starts none of them.
+ * Tests how `npm run bench` parses the statistics of Linux and of the systems it compares with, and
+ * how it reports systems that are not installed. None of those systems is started.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,21 +12,21 @@ import { isInstalled, missingText } from '../../tools/bench/peers/installed-peer
 import { bytesSentSince } from '../../tools/bench/peers/serf.ts';
 import { cpuMsIn, residentMBIn } from '../../tools/bench/processes/measured-process.ts';
 
-describe('of a process', () => {
-  test('the processor time includes that of the kernel, whatever the name of the program', () => {
+describe('process statistics', () => {
+  test('CPU time includes kernel time and is parsed correctly for any process name', () => {
     const stat =
       '71 (a) b (c) S 1 71 71 0 -1 4194560 3187 0 12 0 250 31 7 9 20 0 11 0 3050 1265 1992 184';
     expect(cpuMsIn(stat)).toBe(2810);
   });
 
-  test('the resident memory is read, not the most that it ever was', () => {
+  test('memory is the current resident set size, not the peak', () => {
     expect(residentMBIn('VmHWM:\t   90000 kB\nVmRSS:\t   50000 kB\nRssAnon:\t 400 kB\n')).toBe(
       51.2,
     );
   });
 });
 
-test('the bytes that etcd sent to all its peers are added', () => {
+test('the bytes that etcd sent are summed over all its peers', () => {
   const metrics = `# TYPE etcd_network_peer_sent_bytes_total counter
 etcd_network_peer_received_bytes_total{From="a"} 7
 etcd_network_peer_sent_bytes_total{To="a"} 1200
@@ -35,7 +35,7 @@ etcd_network_peer_sent_bytes_total{To="b"} 1.5e+06
   expect(bytesSentIn(metrics)).toBe(1_501_200);
 });
 
-test('the bytes that Serf sent before the measurement, and what it received, do not count', () => {
+test('the bytes that Serf received, or sent before the measurement, are not counted', () => {
   const line = (time: string, name: string, sum: string) =>
     `[2026-12-24 ${time} +0000 UTC][C] 'serf-agent.memberlist.${name}': Count: 12 Min: 59.000 Sum: ${sum} LastUpdated: 2026-12-24 08:56:59.3 +0000 UTC m=+6.0`;
   const lines = [
@@ -49,7 +49,7 @@ test('the bytes that Serf sent before the measurement, and what it received, do 
   expect(bytesSentSince(Date.parse('2026-12-24T08:57:00Z'), lines)).toBe(2157);
 });
 
-describe('the table', () => {
+describe('the result table', () => {
   test('has a row with n, minimum, median, 95th percentile and maximum for each system', () => {
     const table = new FigureTable();
     const hundred = Array.from({ length: 100 }, (_, index) => 100 - index);
@@ -72,7 +72,7 @@ describe('the table', () => {
     ]);
   });
 
-  test('ends with the systems that are not installed, and how to install them', () => {
+  test('ends with installation instructions for missing systems', () => {
     const table = new FigureTable();
     table.note(missingText('Serf'));
     expect(table.text()).toContain(
@@ -81,7 +81,7 @@ describe('the table', () => {
   });
 });
 
-test('a system is installed if its program can be run from a folder of PATH', () => {
+test('a system counts as installed if its executable is on PATH', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-path-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [empty, full] = [join(folder, 'empty'), join(folder, 'full')];

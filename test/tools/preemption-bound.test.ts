@@ -10,7 +10,7 @@ import { exceedsBound, simulatePreemptions } from '../../tools/bench/preemption/
 
 const district = readDistrict(shippedDistrict);
 
-test('the bounds of the shipped district are the documented ones', () => {
+test('the preemption bounds of the shipped district match the documentation', () => {
   expect(district.intersections.map(preemptionBoundMs)).toEqual([
     20_400, 16_400, 16_400, 20_400, 18_400, 20_400,
   ]);
@@ -35,6 +35,6 @@ test('every vehicle signal group of the shipped district turns green within the 
   const samples = await simulatePreemptions(district, 1);
   expect(samples).toHaveLength(38);
   expect(samples.filter(exceedsBound)).toEqual([]);
-  // Some calls must have waited for a minimum green as well as a stage change.
+  // At least one preemption call must have waited for both a minimum green and a stage change.
   expect(Math.max(...samples.map(({ responseMs }) => responseMs))).toBeGreaterThan(10_000);
 }, 60_000);

@@ -1,8 +1,8 @@
 /**
- * Feeds a million invalid messages and files to every reader. None may throw what it must not, and
- * none may take long. fast-check draws the seeds, and prints the seed of a failure. Each seed makes
- * many inputs, because drawing each one separately would cost more than reading it. `npm run fuzz`
- * goes further, guided by code coverage.
+ * Feeds a total of one million mutated messages and files to the parsers. No parser may throw an
+ * unexpected error or take too long. fast-check generates the seeds and prints the seed of a
+ * failure. Each seed produces many inputs, because generating each input with fast-check would cost
+ * more than parsing it. `npm run fuzz` adds coverage-guided fuzzing.
  *
  * @module-tag long
  */
@@ -15,9 +15,9 @@ import { mutant, randomFrom } from '../../../tools/fuzz/byte-mutator.ts';
 import { targets } from '../../../tools/fuzz/fuzz-targets.ts';
 
 const SEED = 20_261;
-/** Inputs for each seed. */
+/** Number of inputs generated from each seed. */
 const CASES = 500;
-/** The number of seeds for each target. Faster readers get more. */
+/** Number of seeds per fuzz target. Faster parsers get more seeds. */
 const RUNS: Record<string, number> = {
   codec: 700,
   envelope: 500,
@@ -45,7 +45,7 @@ test('there are at least a million inputs', () => {
 });
 
 test.each(targets)(
-  '$name: any input is either read or rejected',
+  '$name: every input is either parsed or rejected',
   (target) => {
     const corpus = [...target.corpus, ...keptOf(target.name)];
     for (const bytes of corpus) target.run(bytes);
