@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
-"""A small Greenwave node without lamps, that speaks as docs/protocol.md says.
+"""A minimal Greenwave node without lamps, implemented from docs/protocol.md.
 
-It joins a district that others founded, is seen, acknowledges the log, votes, and leaves. It never
-leads, and keeps nothing on disk: its store is a new one at every start, so no promise outlives it.
-Standard library only. What it does it tells on standard output, one JSON object a line.
+It joins an existing cluster, appears in its membership, acknowledges log entries, votes, and leaves
+gracefully. It never becomes leader and persists nothing. It uses a new store id at every start, so
+the votes and acknowledgements of an earlier run do not bind it. It needs only the standard library
+and logs its actions to standard output, one JSON object per line.
 
 usage: node.py DISTRICT.json NODE [--for SECONDS] [--tcp-port PORT]
-The district file must state `discovery` and `timing` in full.
+The district file must specify all `discovery` and `timing` settings.
 """
 import argparse
 import asyncio
@@ -30,7 +31,7 @@ def canonical(value):
 
 
 def digest(value):
-    """FNV-1a of 64 bits over the canonical JSON text."""
+    """Returns the 64-bit FNV-1a hash of the canonical JSON text."""
     state = 0xCBF29CE484222325
     for byte in canonical(value).encode():
         state = ((state ^ byte) * 0x100000001B3) & 0xFFFFFFFFFFFFFFFF
@@ -42,7 +43,7 @@ def tell(what, **more):
 
 
 class Frames:
-    """One TCP connection to each address; a frame that is not answered in time ends it."""
+    """Keeps one TCP connection per address, and closes it if an acknowledgement times out."""
 
     def __init__(self):
         self.queues = {}
@@ -88,13 +89,13 @@ class Node(asyncio.DatagramProtocol):
         self.peers = {}
         self.heard = {}
         self.frames = Frames()
-        # Election.
+        # Election state.
         self.term = 0
         self.voted_for = None
         self.leader = None
         self.leader_heard = 0.0
         self.refused_poll = None
-        # Log: entries after `base`, whose state is known.
+        # Log state: `state` is the snapshot at `base` (index, term), and `entries` follow it.
         self.state = None
         self.base = (0, 0)
         self.entries = []
@@ -106,7 +107,7 @@ class Node(asyncio.DatagramProtocol):
         self.was_voter = False
         self.answering = None
 
-    # Bytes.
+    # Encoding and transport.
 
     def write(self, kind, payload):
         self.counter += 1
@@ -138,7 +139,7 @@ class Node(asyncio.DatagramProtocol):
                 self.hear(frame[:-1])
         except (OSError, asyncio.IncompleteReadError, asyncio.LimitOverrunError,
                 asyncio.CancelledError):
-            pass  # The peer is gone, or this node ends.
+            pass  # The peer has disconnected, or this node is shutting down.
         finally:
             writer.close()
 
@@ -170,7 +171,7 @@ class Node(asyncio.DatagramProtocol):
         if handler:
             handler(sender, payload, message)
 
-    # Who is here.
+    # Membership.
 
     def announce(self, asks=False):
         more = {'leader': self.leader} if self.leader else {}
@@ -191,7 +192,7 @@ class Node(asyncio.DatagramProtocol):
             return
         accepted = [said['contract'], said.get('next'), *said.get('former', [])]
         if self.contract not in accepted:
-            tell('refused', peer=sender, reason='another contract')
+            tell('refused', peer=sender, reason='different cluster configuration')
             return
         if said['asks'] and self.phase == 'member':
             self.answer_soon()
@@ -225,7 +226,7 @@ class Node(asyncio.DatagramProtocol):
             tell('duplicate', store=said['store'])
             sys.exit(1)
 
-    # Who lives.
+    # Failure detection.
 
     def on_detector_probe(self, sender, said, _):
         self.say(sender, 'detector.alive', **said)
@@ -256,10 +257,10 @@ class Node(asyncio.DatagramProtocol):
         elif sender == self.leader and said['term'] == self.term:
             self.lose_leader(sender)
 
-    # Who leads.
+    # Leader election.
 
     def end(self):
-        """Term and index of the last entry."""
+        """Returns the term and index of the last log entry."""
         index = self.base[0] + len(self.entries)
         return (self.entries[-1]['term'] if self.entries else self.base[1], index)
 
@@ -312,7 +313,7 @@ class Node(asyncio.DatagramProtocol):
         is_repeated = said['term'] == self.term and sender == self.voted_for
         if self.leader and not said['transfer'] and not is_repeated:
             return
-        # A leader's wish bears on a vote that can be given, and on nothing else.
+        # Ignore a leadership transfer unless the vote can be granted.
         if self.leader and not is_repeated and not (
                 said['term'] > self.term and self.is_up_to_date(said)):
             return
@@ -326,10 +327,10 @@ class Node(asyncio.DatagramProtocol):
         self.say(sender, 'election.vote', term=self.term, store=self.store, granted=granted,
                  **self.log_end())
 
-    # What is agreed.
+    # Log replication.
 
     def voters(self):
-        """A configuration counts from the moment its entry is in the log."""
+        """Returns the voters. A change takes effect as soon as its entry is appended to the log."""
         for entry in reversed(self.entries):
             if entry['command']['kind'] == 'voters.change':
                 return entry['command']['voters']
@@ -434,7 +435,7 @@ class Node(asyncio.DatagramProtocol):
         if said['problems'] and not said['transient']:
             tell('refused', peer=sender, reason='; '.join(said['problems']))
 
-    # Time passes.
+    # Timers.
 
     async def every(self, milliseconds, do):
         while True:
@@ -512,7 +513,7 @@ def main():
     with open(given.district, encoding='utf-8') as file:
         district = json.load(file)
     if 'timing' not in district or 'discovery' not in district:
-        sys.exit('the district file must state timing and discovery in full')
+        sys.exit('the district file must specify all timing and discovery settings')
     port = given.tcp_port or district['discovery']['tcpPort']
     asyncio.run(Node(district, given.node, port).run(given.seconds))
 

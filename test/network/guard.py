@@ -1,10 +1,10 @@
 """
-The guard: removes the hosts of a test run, with every process on them and the folder of the run, as
-soon as the run has ended in any way. It waits for the end of its standard input, which closes when
-the process that started it ends. It prints "ready" once no signal can end it any more.
+Cleanup guard for the network tests. When a test run exits for any reason, the guard removes its
+network namespaces, every process in them, and its directory. It detects the exit by reading
+standard input until EOF. It prints "ready" once it ignores SIGINT, SIGTERM and SIGHUP.
 
-Usage: guard.py PREFIX FOLDER   wait, then remove the hosts with this prefix, and the folder
-       guard.py                 remove what the guards of ended runs left
+Usage: guard.py PREFIX FOLDER   wait for EOF, then remove the namespaces with PREFIX, and FOLDER
+       guard.py                 remove namespaces left over from test runs that have exited
 """
 import os
 import re
@@ -14,9 +14,9 @@ import subprocess
 import sys
 import time
 
-# The names of hosts contain the id of the process that created them.
+# The name of a test namespace contains the PID of the process that created it.
 OURS = re.compile(r'^gwtest(\d+)-')
-# How long killed processes may take to end.
+# Maximum time to wait for killed processes to exit.
 GONE_S = 5
 
 

@@ -1,29 +1,35 @@
 """
-The recorder: judges what the lamps of a district showed, from the records of the lamp drivers alone.
+The recorder: an independent safety checker for the lamp states of a district.
 
-It shares no code with the system, not even the language. Its only inputs are the district file, the
-lines of JSON that each driver wrote, and the committed rights of way. Each driver runs on a host of
-its own, so only the recorder sees a shared intersection as a whole. From each driver it takes the
-lamps of the groups that the driver's node commands. All instants are on the machine's monotonic
-clock, from which each host differs by a known offset.
+It shares no code with the system under test and is written in another language. Its only inputs are
+the district file, the JSON lines written by each lamp driver, and the committed rights of way. Each
+driver runs on a separate host, so only the recorder sees a shared intersection as a whole. From
+each driver it uses only the signal groups that the driver's node controls. All timestamps are on
+the test machine's monotonic clock, from which each host's clock differs by a known offset.
 
-It finds
-- conflicts: two conflicting groups lit together, or one lit before the other's clearance is over;
-- cuts: a green shorter than its minimum, an amber that is too short or missing, or a red after it
-  that is shorter than its clearance, whether or not the node still runs; and for a node that died, a
-  green that did not go through all of these;
-- overruns: lamps lit outside the right of way of their group or, where no rights of way are granted,
-  green for longer than the group's maximum;
-- gaps: lamps that have to go on, but flash, are dark, or are red for longer than all other stages
-  can take; and granted greens that did not come, or not completely.
+It reports four kinds of finding:
+- conflicts: two conflicting signal groups are lit together, or one is lit during the other's red
+  clearance.
+- cuts: a green is shorter than its minimum, an amber is missing or too short, or the following red
+  is shorter than the red clearance. This applies even if the node is no longer running. The green
+  of a killed node must also pass through amber and red.
+- overruns: a signal group is lit outside its right of way or, at an intersection that is not
+  shared, is green for longer than its maximum.
+- gaps: lamps that must keep cycling are flashing, dark, or red for longer than all other stages can
+  last; or a granted green is skipped or shortened.
 
-Usage: recorder.py RECORD.json. It prints one JSON object. The exit code is 1 if it found something.
+Usage: recorder.py RECORD.json. Prints one JSON object, and exits with code 1 if there are findings.
 
-The record: {"district": FILE,
- "drivers": [{"node", "file", "clockMs": how far its clock is ahead, "endedMs"?: when it was killed}],
- "serving": [{"node", "fromMs", "untilMs"}], "sinceMs"?: earlier findings are left out, "nowMs",
- "deaths"?: [{"node", "atMs"}], nodes that were killed while their drivers went on,
- "agreed"?: [FILE of lines {"group", "command", "heardMs"?}, the committed rights of way]}.
+Fields of RECORD.json ("?" marks optional fields):
+  district  Path of the district file.
+  drivers   [{node, file, clockMs, endedMs?}]: each lamp driver process with its journal file, its
+            clock offset, and the time at which it was killed.
+  serving   [{node, fromMs, untilMs}]: intervals in which a node's lamps must keep cycling.
+  sinceMs?  Findings before this time are omitted.
+  nowMs     End of the recording.
+  deaths?   [{node, atMs}]: nodes that were killed while their lamp drivers kept running.
+  agreed?   Paths of files with the committed right-of-way commands, one {group, command, heardMs?}
+            per line.
 """
 import json
 import sys
@@ -31,21 +37,21 @@ import sys
 from recorder_rights import judge_agreed, judge_rights
 from recorder_words import GREEN, KINDS, LATE_MS, LIT, OUT, STAMP_MS, Findings, commanders, runs
 
-# How far a node may be wrong about the clock of a leader, unless the district says otherwise.
+# Maximum error of a node's estimate of the leader's clock, unless the district file overrides it.
 CLOCK_BOUND_MS = 200
-# Red may last this much longer than all other stages take.
+# Tolerance by which a red may exceed the total duration of all other stages.
 RED_SLACK_MS = 2500
 
 
 def read_changes(driver):
-    """The lamps of a driver: (instant on the machine's clock, intersection, lamps by group)."""
+    """Returns a driver's lamp changes as (machine time, intersection, lamps by signal group)."""
     changes = []
     with open(driver['file'], encoding='utf8') as file:
         for text in file:
             try:
                 line = json.loads(text)
             except ValueError:
-                continue  # A line cut short by the death of the process that wrote it.
+                continue  # The line was truncated when the lamp driver was killed.
             if line.get('kind') == 'lamps':
                 at_ms = line['nowMs'] - driver.get('clockMs', 0)
                 changes.append((at_ms, line['intersection'], line['lamps']))
@@ -53,7 +59,7 @@ def read_changes(driver):
 
 
 def spells_of(record, intersection, changes_of):
-    """The lamps of each group in order: [from, until, lamp]."""
+    """Returns the lamp intervals of each signal group in time order, as [from, until, lamp]."""
     spells = {}
     for group, node in commanders(intersection).items():
         mine = []
@@ -63,11 +69,11 @@ def spells_of(record, intersection, changes_of):
             mine += [
                 (at_ms, lamps.get(group, 'missing'))
                 for at_ms, place, lamps in changes_of[driver['file']]
-                # After this instant some drivers may not have written their lines yet.
+                # Ignore changes after `nowMs`, which some drivers may not have written yet.
                 if place == intersection['id'] and at_ms <= record['nowMs']
             ]
             if 'endedMs' in driver:
-                # No driver runs, so these lamps have no power.
+                # The lamps have no power while their driver is not running.
                 mine.append((driver['endedMs'], 'off'))
         mine.sort(key=lambda change: change[0])
         spells[group] = joined(mine, record['nowMs'])
@@ -86,8 +92,12 @@ def joined(changes, now_ms):
 
 
 def lit_spells(spells, group):
-    """Lit spells with their claim: a permissive green and its amber yield to others. A green that was
-    protected until just now does not: whoever it let in then needs as long to leave as after any green."""
+    """Returns a signal group's lit intervals as (from, until, lamp, whether its traffic yields).
+
+    Traffic yields during a permissive green and the following amber. When a protected green turns
+    permissive, it still counts as protected for the amber and red clearance times, because vehicles
+    that have already entered need that long to clear the intersection.
+    """
     found = []
     is_permissive = False
     before = None
@@ -126,12 +136,13 @@ def judge_two(place, one, other, clearance_ms, findings):
         findings.tell('conflicts', second[0], text)
     elif second[0] - first[1] < clearance_ms[a] - STAMP_MS:
         apart_ms = second[0] - first[1]
-        text = f'{place}: {b} {second[2]} {apart_ms:.0f} ms after {a} ended, within its clearance'
+        when = f'{apart_ms:.0f} ms after {a} ended, during its red clearance'
+        text = f'{place}: {b} {second[2]} {when}'
         findings.tell('conflicts', second[0], text)
 
 
 def judge_minima(intersection, spells, findings):
-    """Every green has its minimum and its amber, even if its node has died."""
+    """Checks the minimum green, amber and red clearance times, even if the node was killed."""
     for group in intersection['groups']:
         name = f"{intersection['id']}: {group['id']}"
         mine = spells[group['id']]
@@ -144,12 +155,12 @@ def judge_minima(intersection, spells, findings):
             lasted_ms = until_ms - from_ms
             if lamp in GREEN and after not in GREEN:
                 if after != 'amber':
-                    findings.tell('cuts', until_ms, f'{name} turned {after} from {lamp}')
+                    findings.tell('cuts', until_ms, f'{name} changed from {lamp} to {after}')
                 if lasted_ms < group['minGreenS'] * 1000 - LATE_MS:
                     findings.tell('cuts', until_ms, f'{name} was green for {lasted_ms:.0f} ms')
             if lamp == 'amber':
                 if after != 'red':
-                    findings.tell('cuts', until_ms, f'{name} turned {after} from amber')
+                    findings.tell('cuts', until_ms, f'{name} changed from amber to {after}')
                 if lasted_ms < group['amberS'] * 1000 - STAMP_MS:
                     findings.tell('cuts', until_ms, f'{name} was amber for {lasted_ms:.0f} ms')
             if lamp == 'red' and mine[k - 1][2] == 'amber':
@@ -159,8 +170,10 @@ def judge_minima(intersection, spells, findings):
 
 
 def judge_deaths(intersection, spells, record, findings):
-    """A group that was lit when its node died went on to amber and red. How long each lasted is checked
-    with all others; this checks that none is missing."""
+    """Checks that a signal group that was lit when its node was killed proceeded to amber and red.
+
+    `judge_minima` checks the durations of these intervals.
+    """
     nodes = commanders(intersection)
     for death in record.get('deaths', []):
         if death['atMs'] < findings.since_ms:
@@ -176,12 +189,12 @@ def judge_deaths(intersection, spells, record, findings):
             after = [lamp for _, _, lamp in mine if lamp not in GREEN][:2]
             if after != ['amber', 'red'] and 'off' not in after:
                 shown = ', '.join(after) or 'nothing'
-                text = f'{name} showed {shown} after the green of its node, which died'
+                text = f'{name} showed {shown} instead of amber and red after its node was killed'
                 findings.tell('cuts', death['atMs'], text)
 
 
 def red_ms_max(intersection, group):
-    """The longest red: all other stages at their maximum green, and all changes."""
+    """Returns the longest allowed red: the other stages' maximum greens plus all stage changes."""
     groups = {one['id']: one for one in intersection['groups']}
     total_s = 0
     for stage in intersection['stages']:
@@ -199,7 +212,7 @@ def judge_serving(intersection, spells, record, findings):
             name = f"{intersection['id']}: {group}"
             limit_ms = red_ms_max(intersection, group)
             if not spells[group]:
-                findings.tell('gaps', serving['untilMs'], f'{name} has no record at all')
+                findings.tell('gaps', serving['untilMs'], f'{name} has no recorded lamp states')
             for from_ms, until_ms, lamp in spells[group]:
                 from_ms = max(from_ms, serving['fromMs'])
                 until_ms = min(until_ms, serving['untilMs'])
@@ -208,16 +221,18 @@ def judge_serving(intersection, spells, record, findings):
                 lasted_ms = until_ms - from_ms
                 if lamp in OUT or lamp == 'off':
                     findings.tell('gaps', until_ms, f'{name} was {lamp} for {lasted_ms:.0f} ms')
-                # Rights of way are granted ahead: a node that has just returned waits for those of others.
+                # Rights of way are granted in advance, so a node that has just rejoined must wait
+                # until those of the other nodes have expired.
                 has_come = from_ms == serving['fromMs'] and len(set(nodes.values())) > 1
                 allowed_ms = limit_ms * 2 if has_come else limit_ms
                 if lamp == 'red' and lasted_ms > allowed_ms:
-                    text = f'{name} was red for {lasted_ms:.0f} ms, more than {allowed_ms:.0f}'
+                    limit = f'the limit of {allowed_ms:.0f} ms'
+                    text = f'{name} was red for {lasted_ms:.0f} ms, more than {limit}'
                     findings.tell('gaps', until_ms, text)
 
 
 def judge_maxima(intersection, spells, findings):
-    """No green lasts longer than its maximum."""
+    """Checks that no green exceeds the signal group's maximum green time."""
     for group in intersection['groups']:
         name = f"{intersection['id']}: {group['id']}"
         for from_ms, until_ms in runs(spells[group['id']], GREEN):

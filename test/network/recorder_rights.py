@@ -1,24 +1,26 @@
 """
-The part of the recorder that compares the lamps with the granted rights of way: every green lies inside
-one, and a node whose lamps have to go on uses all of them.
+Compares the recorded lamp states with the granted rights of way. Every green must lie within a
+right of way, and a node whose lamps must keep cycling must use all of its rights of way.
 
-Rights of way are on the clock of a leader, which the recorder cannot read. But a grant contains the
-time of that clock when it was requested, and it was received later. So the clock was not behind by
-more than that delay, and the grant received soonest in a term gives the best bound. The command that
-opens a timescale gives one too. It also says how far the clock may differ from that of an earlier
-term, so that each of the two limits the other.
+Rights of way are expressed on the leader's clock, which the recorder cannot read. However, each
+grant contains the leader's time of the request and is received later. The difference between the
+two times is therefore an upper bound on the clock offset, and the grant with the smallest
+difference in a term gives the tightest bound. The `timescale.open` command gives such a bound too.
+It also states the maximum difference from the clock of an earlier term, so the bound for the
+earlier term constrains the later one.
 """
 import json
 
 from recorder_words import GREEN, LATE_MS, LIT, STAMP_MS, commanders, runs
 
-# To tell which greens should have come, the leader's clock is found by comparing granted greens with
-# lit ones. It counts as found when this many fit.
+# To determine when each granted green was due, the leader's clock offset is estimated by matching
+# granted greens with recorded ones. An estimate requires at least this many matches.
 FITS_MIN = 3
 FIT_MS = 400
-# The part of a right of way that its holder reserves for late lamps, beside amber and clearance.
+# Time that a holder reserves in a right of way for late lamp changes, in addition to the amber and
+# red clearance times.
 RESERVE_MS = 250
-# The soonest grant of a term is received at most this long after it was requested.
+# Assumed maximum delay between request and receipt for the fastest grant of a term.
 HEARD_MS = 1000
 
 
@@ -30,7 +32,7 @@ def agreed_lines(record):
 
 
 def agreed_on(record):
-    """Rights of way: {((group of nodes, term), intersection, group): [[from, until], …]}."""
+    """Returns the rights of way: {((cluster, term), intersection, group): [[from, until], …]}."""
     rights = {}
     releases = []
     for line in agreed_lines(record):
@@ -48,7 +50,7 @@ def agreed_on(record):
 
 
 def heard_ahead_ms(record):
-    """The most that may have to be added to the instants of each (group of nodes, term)."""
+    """Returns an upper bound on the leader's clock offset for each (cluster, term)."""
     ahead = {}
     related = {}
     for line in agreed_lines(record):
@@ -68,7 +70,7 @@ def heard_ahead_ms(record):
 
 
 def judge_rights(intersection, spells, record, findings):
-    """No group is lit outside its rights of way, nor after its holder has released them."""
+    """Checks that no signal group is lit outside its rights of way or after their release."""
     ahead = heard_ahead_ms(record)
     bound_ms = record['clockBoundMs']
     spans = {group['id']: [] for group in intersection['groups']}
@@ -91,7 +93,7 @@ def judge_rights(intersection, spells, record, findings):
 
 
 def united(spans):
-    """Rights of way that touch or overlap are one that was extended."""
+    """Merges adjacent or overlapping intervals, which represent one extended right of way."""
     whole = []
     for from_ms, until_ms in sorted(spans):
         if whole and from_ms <= whole[-1][1]:
@@ -110,7 +112,7 @@ def shortened(key, spans, releases):
 
 
 def ahead_ms(pairs):
-    """What to add to granted instants, so that most granted greens begin when lit ones do."""
+    """Returns the clock offset that aligns the most granted greens with recorded ones, or None."""
     offsets = sorted(lit - agreed for agreed, lit in pairs)
     best = []
     for k, least in enumerate(offsets):
@@ -121,7 +123,7 @@ def ahead_ms(pairs):
 
 
 def judge_agreed(intersection, spells, record, findings):
-    """A node whose lamps have to go on uses every right of way from start to end."""
+    """Checks that a node whose lamps must keep cycling uses each of its rights of way in full."""
     groups = {group['id']: group for group in intersection['groups']}
     nodes = commanders(intersection)
     rights = {
@@ -143,7 +145,7 @@ def judge_agreed(intersection, spells, record, findings):
             for from_ms, until_ms in spans:
                 green = (from_ms + offset_ms, until_ms + offset_ms - tail_ms - RESERVE_MS)
                 if green[1] - green[0] < groups[group]['minGreenS'] * 1000:
-                    continue  # Too short to be used.
+                    continue  # The right of way is too short for a minimum green.
                 if not is_within(record['serving'], nodes[group], green):
                     continue
                 count += 1
@@ -162,5 +164,5 @@ def judge_green(name, green, lit, findings):
     from_ms, until_ms = green
     shown_ms = sum(max(0, min(one[1], until_ms) - max(one[0], from_ms)) for one in lit)
     if shown_ms < until_ms - from_ms - FIT_MS:
-        text = f'{name} was green for {shown_ms:.0f} of {until_ms - from_ms:.0f} ms agreed on'
+        text = f'{name} was green for {shown_ms:.0f} of the granted {until_ms - from_ms:.0f} ms'
         findings.tell('gaps', from_ms, text)

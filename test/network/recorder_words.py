@@ -1,25 +1,26 @@
 """
-What the parts of the recorder share: lamps, tolerances, and which node commands which group.
+Definitions shared by the recorder's modules: sets of lamp states, timing tolerances, and the
+mapping from signal groups to nodes.
 """
-# Lamps at which traffic moves, or is about to.
+# Lamp states in which traffic is moving or about to move.
 LIT = {'green', 'greenPermissive', 'amber', 'redAmber', 'flashingAmber'}
 GREEN = {'green', 'greenPermissive'}
 OUT = {'flashingAmber', 'flashingRed', 'dark'}
-# How much the instant of a change may be off, because a timer fires late.
+# Tolerance for the timestamp of a lamp change, because timers may fire late.
 STAMP_MS = 50
-# How much a late timer may shorten a green, because the right of way ends regardless.
+# Tolerance for a green that a late timer has shortened, because its right of way ends on time.
 LATE_MS = 300
 
 
 def commanders(intersection):
-    """The node of each group."""
+    """Returns the node that controls each signal group."""
     if 'node' in intersection:
         return {group['id']: intersection['node'] for group in intersection['groups']}
     return dict(intersection['nodes'])
 
 
 def runs(spells, lamps):
-    """When one of `lamps` was shown, from start to end, whichever it was in between."""
+    """Returns the maximal intervals during which any of the states in `lamps` was shown."""
     found = []
     for from_ms, until_ms, lamp in spells:
         if lamp in lamps and found and found[-1][1] == from_ms:

@@ -1,9 +1,11 @@
 """
-A switch in user space: moves frames between TAP devices, and delays, drops and duplicates each copy at
-random. Each copy waits on its own, so jitter reorders frames, as a real network may.
+A user-space Ethernet switch. It forwards frames between TAP devices and randomly delays, drops and
+duplicates them. Each copy is delayed independently, so jitter reorders frames as in a real network.
 
-Usage: switch.py SEED TAP...; it creates the devices, prints "ready", then reads lines of JSON from
-standard input: {"delayMs", "jitterMs", "loss", "duplicate"}. It ends with its standard input.
+Usage: switch.py SEED TAP...
+
+Creates the TAP devices, prints "ready", and then reads settings from standard input as JSON lines:
+{"delayMs", "jitterMs", "loss", "duplicate"}. Exits when standard input is closed.
 """
 import fcntl
 import heapq
@@ -19,7 +21,7 @@ TUNSETIFF = 0x400454CA
 IFF_TAP = 0x0002
 IFF_NO_PI = 0x1000
 FRAME_BYTES_MAX = 65536
-# Frames to read from one device before the next has its turn.
+# Maximum number of frames to read from one device before serving the next.
 BURST = 64
 
 
@@ -69,7 +71,7 @@ class Switch:
             try:
                 os.write(tap, frame)
             except OSError:
-                pass  # Full or down: a switch drops.
+                pass  # Drop the frame if the device is down or its queue is full.
 
     def run(self):
         text = b''

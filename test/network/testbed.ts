@@ -22,6 +22,9 @@ interface Status {
  */
 const BEHIND_MAX = 3;
 
+/** Matches the transport's network error messages that contain the word "failed". */
+const NETWORK_FAILURE = /(multicast to \S+ from \S+|TLS handshake with the district key) failed/;
+
 export class Testbed {
   readonly cluster: HostCluster;
   readonly rows: Row[] = [];
@@ -219,4 +222,5 @@ export class Testbed {
  * Returns true if an `error` line indicates a bug. Network errors are an expected result of fault
  * injection.
  */
-const isOurs = (message: string): boolean => /failed|assert/i.test(message);
+const isOurs = (message: string): boolean =>
+  /failed|assert/i.test(message.replace(NETWORK_FAILURE, ''));

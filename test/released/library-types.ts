@@ -1,7 +1,8 @@
 /**
- * The types of the library as release 0.1 declared them, without the parts that are not promised
- * (contexts of machines, names of actions and guards). Data formats come from today's code, because
- * `formats.test.ts` holds them. `still-compiles.ts` compares these types with today's.
+ * The library's type declarations as of release 0.1, excluding the parts that the compatibility
+ * promise does not cover (machine contexts, and action and guard names). Data format types are
+ * imported from the current code, because `formats.test.ts` checks their compatibility.
+ * `still-compiles.ts` compares these declarations with the current ones.
  */
 import type { InspectionEvent } from 'xstate';
 import type { concerns } from '../../machines/node.ts';
